@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -107,11 +108,17 @@ final class DroppingStream extends OutputStream {
   }
 
   void await() {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_WORDS_SECONDS);
+    FutureTask<Boolean> end = new FutureTask<>(() -> true);
     try {
-      writer.submit(() -> {}).get(LAST_WORDS_SECONDS, TimeUnit.SECONDS);
+      // The executor would refuse it while the queue is full, when most is left to write.
+      if (writer.getQueue().offer(end, LAST_WORDS_SECONDS, TimeUnit.SECONDS)) {
+        writer.prestartCoreThread();
+        end.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RejectedExecutionException | ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException e) {
       // Nobody reads.
     }
   }

@@ -18,10 +18,12 @@ final class DroppingStreamTest {
 
   /** A pipe that is full until somebody comes to read it. */
   private static final class FullPipe extends ByteArrayOutputStream {
+    private final CountDownLatch writer = new CountDownLatch(1);
     private final CountDownLatch reader = new CountDownLatch(1);
 
     @Override
     public void write(byte[] bytes) throws IOException {
+      writer.countDown();
       try {
         reader.await();
       } catch (InterruptedException e) {
@@ -45,16 +47,23 @@ final class DroppingStreamTest {
 
   @Test
   @Timeout(30)
-  void aFullPipeStopsNobodyAndWhatWasDroppedIsTold() {
+  void aFullPipeStopsNobodyAndWhatWasDroppedIsTold() throws InterruptedException {
     FullPipe pipe = new FullPipe();
     DroppingStream stream = new DroppingStream(pipe, UTF_8);
     PrintStream text = new PrintStream(stream, true, UTF_8);
     for (int i = 1; i <= LINES; i++) {
       text.println("line " + i);
+      pipe.writer.await();
     }
     assertThat(pipe.size()).isZero();
+    // The reader comes only when the process is ending, and the queue is still full.
+    Thread ending = Thread.ofPlatform().start(stream::await);
+    while (ending.getState() != Thread.State.TIMED_WAITING) {
+      assertThat(ending.isAlive()).as("it waits for a reader").isTrue();
+      Thread.onSpinWait();
+    }
     pipe.reader.countDown();
-    stream.await();
+    ending.join();
     // One line was under way, and as many as may wait were kept.
     int kept = DroppingStream.WRITES_MAX + 1;
     assertThat(pipe.toString(UTF_8).lines())
