@@ -203,13 +203,33 @@ final class MemberDirectory implements GatewayDirectory {
 
   /**
    * Tries the configured address and those that others know in turn: theirs may be newer, or of use
-   * only where they are.
+   * only where they are. A member that answers where it is stays there: it was only not ready.
    */
   synchronized void tryNext(NodeId node, Stream<Endpoint> told) {
     Stream<Endpoint> configured = Stream.ofNullable(members.get(node));
     List<Endpoint> known = Stream.concat(configured, told).distinct().toList();
-    if (!known.isEmpty()) {
-      connect(node, known.get((known.indexOf(addresses.get(node)) + 1) % known.size()));
+    RemoteReplica present = remotes.get(node);
+    if (known.isEmpty() || present == null) {
+      return;
+    }
+    Endpoint next = known.get((known.indexOf(addresses.get(node)) + 1) % known.size());
+    if (closed || next.equals(addresses.get(node))) {
+      return;
+    }
+    CompletableFuture<Void> unused =
+        present
+            .introduction(ANSWER_MAX.toNanos())
+            .handle((there, failure) -> {
+              if (there == null || !there.node().equals(node)) {
+                move(node, present, next);
+              }
+              return null;
+            });
+  }
+
+  private synchronized void move(NodeId node, RemoteReplica from, Endpoint to) {
+    if (from.equals(remotes.get(node))) { // else it was moved while it was asked
+      connect(node, to);
     }
   }
 

@@ -61,6 +61,7 @@ class MemberDirectoryTest {
   /** Replicas that tell where the others are, as far as they know. */
   private static final class Replicas implements Network {
     private final SortedMap<Endpoint, Endpoint> thirdAsKnownAt = new TreeMap<>();
+    private final SortedMap<Endpoint, NodeId> listening = new TreeMap<>();
     private final List<Endpoint> closed = new ArrayList<>();
 
     @Override
@@ -77,7 +78,10 @@ class MemberDirectoryTest {
           return third == null
               ? CompletableFuture.failedFuture(new IOException("nobody listens on " + address))
               : CompletableFuture.completedFuture(
-                  new Introduction(GROUP, N1, new TreeMap<>(Map.of(N3, third))));
+                  new Introduction(
+                      GROUP,
+                      listening.getOrDefault(address, N1),
+                      new TreeMap<>(Map.of(N3, third))));
         }
 
         @Override
@@ -140,6 +144,31 @@ class MemberDirectoryTest {
     assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
     directory.tryNext(N3, Stream.of(NEW));
     assertThat(directory.gateway(N3)).isEqualTo(new Way(OLD));
+  }
+
+  @Test // behind a translation of addresses, that of the others leads nowhere
+  void aMemberThatWasOnlyNotReadyIsNotLookedForElsewhere() {
+    MemberDirectory directory = directory();
+    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
+    replicas.thirdAsKnownAt.put(OLD, NEW);
+    replicas.listening.put(OLD, N3);
+
+    directory.unreachable(N3);
+
+    assertThat(directory.gateway(N3)).isEqualTo(new Way(OLD));
+    assertThat(replicas.closed).isEmpty();
+  }
+
+  @Test
+  void aMemberWhoseAddressAnotherHasTakenIsLookedForElsewhere() {
+    MemberDirectory directory = directory();
+    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
+    replicas.thirdAsKnownAt.put(OLD, NEW);
+    replicas.listening.put(OLD, N2);
+
+    directory.unreachable(N3);
+
+    assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
   }
 
   @Test
