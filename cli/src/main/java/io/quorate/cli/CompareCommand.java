@@ -126,8 +126,8 @@ final class CompareCommand implements Callable<Integer> {
       names = "--fault",
       defaultValue = "kill-leader",
       description =
-          "kill-leader; for 5 s pause-leader (with --layout process), stall-disk (the leader's, of"
-              + " raft and vsr), partition-leader or s3-503;"
+          "kill-leader; for 5 s pause-leader (with --layout process), stall-disk (the leader's; not"
+              + " for s3), partition-leader or s3-503;"
               + " or none (default: ${DEFAULT-VALUE}).")
   private String fault;
 

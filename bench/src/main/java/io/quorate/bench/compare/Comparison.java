@@ -94,8 +94,8 @@ public final class Comparison {
       SortedMap<String, Long> counts = difference(group.counters(), before);
       long batches = counts.getOrDefault("batches_proposed", 0L);
       double putsPerBatch = batches == 0 ? 0 : (double) Prices.writes(counts) / batches;
+      // Nobody is asked anything right after it: that would be measured as part of the gap.
       String fault = strike(contender, workload, group);
-      before = group.counters();
       if (options.fault().heals()) {
         rest = passingFault(contender, rest, workload, group);
       }
@@ -105,7 +105,7 @@ public final class Comparison {
       Timeline timeline = workload.timeline();
       workload.measure(false);
       Costs costs = meter.read();
-      difference(group.counters(), before).forEach((name, n) -> counts.merge(name, n, Long::sum));
+      counts = difference(group.counters(), before);
       OptionalLong leaderChanges = epochs(epochBefore, group.epoch());
 
       progress.phase(contender, "checking the history");

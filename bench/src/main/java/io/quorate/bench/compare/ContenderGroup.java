@@ -36,7 +36,7 @@ interface ContenderGroup extends AutoCloseable {
     return "";
   }
 
-  /** Counts of all replicas that run, added up. */
+  /** Counts of all replicas, added up; of a killed one, up to its end. */
   SortedMap<String, Long> counters();
 
   /** The highest epoch that a replica which runs tells; 0 if none does. */

@@ -125,6 +125,18 @@ final class ProcessReplica implements Replica {
     }
   }
 
+  /** Returns when the replica listens, or has had time enough for that. */
+  void awaitStart() {
+    for (int waited = 0; waited < PATIENCE_SECONDS; waited += STATUS_SECONDS_MAX) {
+      try {
+        String unused = ask(ReplicaMain.STATUS, STATUS_SECONDS_MAX);
+        return;
+      } catch (CompletionException e) {
+        check();
+      }
+    }
+  }
+
   @Override
   public Status status() {
     check();

@@ -56,6 +56,7 @@ final class ReplicaGroup implements ContenderGroup {
   /** Of those that were aborted. */
   private Usage usedByTheDead = Usage.NONE;
 
+  private final SortedMap<String, Long> countedByTheDead = new TreeMap<>();
   private int struck;
 
   private ReplicaGroup(
@@ -75,6 +76,13 @@ final class ReplicaGroup implements ContenderGroup {
         replicas.put(
             node,
             isHere() ? contender.start(setup, node) : ProcessReplica.start(setup, node, logs));
+      }
+      // A client that misses a replica goes where the others reach it: through a wire that is cut.
+      boolean wired = !setup.doors().get(0).equals(setup.ports());
+      for (Replica replica : replicas.values()) {
+        if (wired && replica instanceof ProcessReplica process) {
+          process.awaitStart();
+        }
       }
       target = contender.connect(setup);
     } catch (RuntimeException e) {
@@ -290,8 +298,9 @@ final class ReplicaGroup implements ContenderGroup {
   }
 
   private synchronized String kill(Replica replica) {
-    ends.add(replica.abort());
+    countedByTheDead.putAll(replica.status().counters());
     usedByTheDead = usedByTheDead.plus(replica.used());
+    ends.add(replica.abort());
     replicas.remove(struck);
     return (isHere() ? "killed the leader n" : "SIGKILL to the leader n") + struck;
   }
@@ -312,7 +321,7 @@ final class ReplicaGroup implements ContenderGroup {
 
   @Override
   public SortedMap<String, Long> counters() {
-    SortedMap<String, Long> sums = new TreeMap<>();
+    SortedMap<String, Long> sums = new TreeMap<>(countedByTheDead);
     for (Map.Entry<Integer, Replica> each : running()) {
       each.getValue()
           .status()

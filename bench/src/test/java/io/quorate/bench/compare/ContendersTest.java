@@ -151,9 +151,11 @@ final class ContendersTest {
   }
 
   @Tag("slow")
-  @Test
-  void aLeaderThatIsCutOffDoesNoHarm() throws InterruptedException {
-    Measured measured = run("raft", Fault.PARTITION_LEADER, Conditions.DEFAULT);
+  @ParameterizedTest
+  @CsvSource({"LOCAL", "PROCESS"})
+  void aLeaderThatIsCutOffDoesNoHarm(Layout layout) throws InterruptedException {
+    Conditions conditions = new Conditions(layout, Durability.FSYNC, "linearizable");
+    Measured measured = run("raft", Fault.PARTITION_LEADER, conditions);
 
     assertThat(measured.fault()).startsWith("cut off the leader n");
   }
