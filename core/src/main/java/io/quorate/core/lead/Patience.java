@@ -20,6 +20,12 @@ public final class Patience {
   /** Seconds after which nothing is left of the longest delay. */
   private static final long FORGOTTEN_AFTER = 900;
 
+  /**
+   * For so long after the first sign of life, delays are those of processes that load their code.
+   * They say nothing of the machines, and are borne only until as long again has shown those.
+   */
+  private static final long START_NANOS = 3 * SECOND;
+
   private final long minNanos;
   private final long mostNanos;
   private final double spread;
@@ -27,6 +33,8 @@ public final class Patience {
   private long lateNanos;
   private long fadedNanos;
   private boolean begun;
+  private long begunNanos;
+  private long longestSinceStartNanos;
 
   /**
    * Knows of no delays yet.
@@ -51,7 +59,10 @@ public final class Patience {
     long late = apartNanos - intervalNanos;
     if (!begun) {
       begun = true;
+      begunNanos = now.monotonicNanos();
       late = Math.max(late, (2 * minNanos - intervalNanos) / DELAYS_BORNE);
+    } else if (now.monotonicNanos() - begunNanos >= START_NANOS) {
+      longestSinceStartNanos = Math.max(longestSinceStartNanos, late);
     }
     if (late > lateNanos) {
       lateNanos = late;
@@ -103,6 +114,9 @@ public final class Patience {
         lateNanos -= lateNanos >> 5;
       }
       fadedNanos += seconds * SECOND;
+    }
+    if (nowNanos - begunNanos >= 2 * START_NANOS) {
+      lateNanos = Math.min(lateNanos, longestSinceStartNanos);
     }
   }
 }

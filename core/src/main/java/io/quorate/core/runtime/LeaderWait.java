@@ -2,8 +2,11 @@
 
 package io.quorate.core.runtime;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.RoleChange;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that reach a follower while its group has no leader wait there for the next one. If the
@@ -20,6 +23,7 @@ final class LeaderWait {
    */
   static final long LONGEST_NANOS = 100_000_000;
 
+  private @Nullable NodeId missed;
   private boolean deposed;
   private long untilNanos = Long.MAX_VALUE;
   private volatile boolean open;
@@ -29,9 +33,25 @@ final class LeaderWait {
     return open;
   }
 
+  /**
+   * A leader whose connection broke counts as none until it is heard again, though a protocol may
+   * go on to name it: callers who come now have most likely just lost it, too.
+   */
+  void see(Event event, RoleChange role) {
+    if (event instanceof Event.Disconnected lost && lost.peer().equals(role.leader())) {
+      missed = lost.peer();
+    } else if (missed != null
+        && event instanceof Event.Received heard
+        && heard.from().equals(missed)) {
+      missed = null;
+    }
+  }
+
   /** Says whether the commands that have come are to stay where they are. */
   boolean holds(RoleChange role, long nowNanos) {
-    if (role.role() == Role.LEADER || role.leader() != null) {
+    NodeId leader = role.leader();
+    if (role.role() == Role.LEADER || (leader != null && !leader.equals(missed))) {
+      missed = null;
       deposed = role.role() == Role.LEADER;
       untilNanos = Long.MAX_VALUE;
       if (open) { // a write that others see costs more than a look, and this is asked each turn

@@ -110,15 +110,23 @@ public final class Rehearsal {
     for (int tick = 0; tick < TICKS_MAX && group.now.monotonicNanos() < longEnough; tick++) {
       group.tickNext();
     }
-    group.loseLeader();
+    group.loseLeader(seed);
     group.untilCommitted();
+    Check.that(group.cores.get(group.leader).status().role() == Role.LEADER, "nobody leads");
   }
 
-  private void loseLeader() {
+  /** As it comes under load: one follower lacks the last entry, one learns of the death first. */
+  private void loseLeader(int seed) {
+    dead = (leader + 1 + seed % 2) % MEMBERS.size();
+    queue.add(new Delivery(leader, new Event.Submitted(command())));
+    deliver();
     dead = leader;
     leader = -1;
     for (int self = 0; self < MEMBERS.size(); self++) {
       queue.add(new Delivery(self, new Event.Disconnected(MEMBERS.get(dead))));
+      if (seed % 4 < 2) {
+        deliver();
+      }
     }
     deliver();
   }

@@ -222,6 +222,7 @@ public final class ReplicaLoop implements Actor {
   private boolean stepMessages(Now now, TurnEffects out) {
     for (int left = Math.min(messagesGathered, MESSAGES_A_TURN_MAX); left > 0; left--) {
       Event message = gathered(queue.messages.poll());
+      leaderWait.see(message, out.role());
       if (disk.isNone()
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {

@@ -68,6 +68,22 @@ final class PatienceTest {
     assertThat(patience.minNanos(at(60_000))).isEqualTo(150 * MS);
   }
 
+  /** Else a leader that is cut off in a group's first minute is missed up to a second late. */
+  @Test
+  void delaysOfTheStartEndWithIt() {
+    patience.heard(MS, at(0));
+    patience.heard(300 * MS, at(1_000));
+    assertThat(patience.minNanos(at(5_999))).isGreaterThan(700 * MS);
+    assertThat(patience.minNanos(at(6_000))).isEqualTo(150 * MS);
+  }
+
+  @Test
+  void delaysThatOutlastTheStartAreKeptThoughTheyAreShorter() {
+    patience.heard(300 * MS, at(0));
+    patience.heard(150 * MS, at(5_500));
+    assertThat(patience.minNanos(at(6_000))).isEqualTo((50 + 3 * 100) * MS);
+  }
+
   @Test
   void whoLooksLateHasHeardNothing() {
     assertThat(patience.overslept(100 * MS, at(125))).isFalse();

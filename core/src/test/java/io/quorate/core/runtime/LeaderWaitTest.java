@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.RoleChange;
 import org.junit.jupiter.api.Test;
 
@@ -47,5 +49,26 @@ class LeaderWaitTest {
     assertThat(wait.holds(MISSES, 10)).isFalse();
     assertThat(wait.holds(FOLLOWS, 20)).isFalse();
     assertThat(wait.holds(MISSES, 30)).isTrue();
+  }
+
+  @Test
+  void aLeaderWhoseConnectionBrokeIsNamedToNobodyForAWhile() {
+    wait.see(new Event.Disconnected(NodeId.of("n3")), FOLLOWS);
+    assertThat(wait.holds(FOLLOWS, 0)).as("another follower is lost").isFalse();
+
+    wait.see(new Event.Disconnected(NodeId.of("n2")), FOLLOWS);
+    assertThat(wait.holds(FOLLOWS, 10)).isTrue();
+    assertThat(wait.holds(FOLLOWS, 10 + LeaderWait.LONGEST_NANOS)).isFalse();
+  }
+
+  @Test
+  void aLeaderThatIsHeardAgainEndsTheWait() {
+    record Sign(String name) implements ProtocolMessage {}
+    wait.see(new Event.Disconnected(NodeId.of("n2")), FOLLOWS);
+
+    wait.see(new Event.Received(NodeId.of("n3"), new Sign("PreVote")), FOLLOWS);
+    assertThat(wait.holds(FOLLOWS, 10)).isTrue();
+    wait.see(new Event.Received(NodeId.of("n2"), new Sign("Append")), FOLLOWS);
+    assertThat(wait.holds(FOLLOWS, 20)).isFalse();
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.core.port.Backend;
 import io.quorate.core.runtime.Rehearsal;
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.paxos.backend.PaxosBackend;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.vsr.VsrConfig;
@@ -19,7 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class RehearsalTest {
   static List<Backend> backends() {
-    return List.of(new RaftBackend(RaftConfig.defaults()), new VsrBackend(VsrConfig.defaults()));
+    return List.of(
+        new RaftBackend(RaftConfig.defaults()),
+        new VsrBackend(VsrConfig.defaults()),
+        new PaxosBackend(PaxosConfig.defaults()));
   }
 
   @ParameterizedTest

@@ -14,6 +14,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.Backoff;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
@@ -56,6 +57,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final int attempt;
   private final Duration patience;
   private final CallWire wire = new CallWire();
+  private final Runnable shut = wire::ended;
   private final RecordPump pump;
   private final CallTable table;
   private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
@@ -300,7 +302,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     ConnectionProblem problem = mismatch;
     try {
       cancelTimeout();
-      wire.ended();
       if (problem == null && !welcomed) {
         problem = problem(status, trailers);
       }
@@ -313,6 +314,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             RefusalCode.NOT_READY);
       }
     } finally { // nobody else would connect again
+      if (welcomed && !closing) {
+        var unused = EventLoops.shared().schedule(shut, Backoff.ELECTION_NANOS);
+      } else {
+        shut.run();
+      }
       owner.onEnd(this, problem, welcomed ? System.nanoTime() - welcomedNanos : 0);
     }
   }

@@ -165,14 +165,14 @@ final class PeerDialer {
   }
 
   /** One channel with one stream. Its callbacks come from one event loop, one at a time. */
-  private final class Attempt extends ClientCall.Listener<PeerFrame> {
+  private final class Attempt extends ClientCall.Listener<PeerFrame> implements Runnable {
     private final int number;
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;
     private final PeerStream stream;
     private final NodeId peer = link.peer();
     private @Nullable ScheduledFuture<?> timeout;
-    private @Nullable ConnectionProblem mismatch;
+    private @Nullable ConnectionProblem failure;
     private long establishedNanos;
     private boolean established;
     private boolean ended;
@@ -229,10 +229,10 @@ final class PeerDialer {
         fail(new PeerFrame.Malformed("a second handshake"));
         return;
       }
-      mismatch = Handshake.check(config, peer, peers.addresses(), hello.hello());
-      if (mismatch != null) {
+      failure = Handshake.check(config, peer, peers.addresses(), hello.hello());
+      if (failure != null) {
         // The other side has our handshake, and finds the same.
-        stream.close(Status.CANCELLED.withDescription(mismatch.text()));
+        stream.close(Status.CANCELLED.withDescription(failure.text()));
         return;
       }
       Executor loop = EventLoops.shared().current();
@@ -244,7 +244,7 @@ final class PeerDialer {
         return;
       }
       if (refused != null) {
-        mismatch = new ConnectionProblem(Kind.WITHOUT_MEMORY, refused);
+        failure = new ConnectionProblem(Kind.WITHOUT_MEMORY, refused);
         stream.close(Status.CANCELLED.withDescription(refused));
         return;
       }
@@ -275,24 +275,38 @@ final class PeerDialer {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      ConnectionProblem why = mismatch;
+      boolean lost = false;
       try {
         cancelTimeout();
         ended = true;
         stream.ended();
-        if (link.ended(stream)) {
+        lost = link.ended(stream);
+        if (lost) {
           inbox.parted(peer);
         }
-        channel.shutdownNow();
-        if (why == null && !established) {
-          why = problem(status);
+        if (failure == null && !established) {
+          failure = problem(status);
         }
-        if (why != null) {
-          link.failed(why);
+        if (failure != null) {
+          link.failed(failure);
         }
       } finally { // nobody else would dial again
+        if (lost) {
+          timeout = EventLoops.shared().schedule(this, Backoff.ELECTION_NANOS);
+        } else {
+          run();
+        }
+      }
+    }
+
+    /** Clears away what has ended, and plans the next attempt. */
+    @Override
+    public void run() {
+      try {
+        channel.shutdownNow();
+      } finally {
         long lastedNanos = established ? System.nanoTime() - establishedNanos : 0;
-        onEnd(number, why != null && why.lasting(), lastedNanos);
+        onEnd(number, failure != null && failure.lasting(), lastedNanos);
       }
     }
 
