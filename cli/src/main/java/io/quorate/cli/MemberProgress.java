@@ -56,13 +56,13 @@ final class MemberProgress {
       throw CommandFailure.failed("would be refused: " + objection);
     }
     Configuration begun = ChangeRules.begun(now, change);
-    Configuration next = ChangeRules.next(begun, node -> true);
+    Configuration end = ChangeRules.course(begun).getLast();
     out.println("now: " + now);
     if (!begun.equals(now)) {
       out.println("at once: " + begun);
     }
-    if (next != null) {
-      out.println("in the end: " + ChangeRules.settled(next));
+    if (!end.equals(begun)) {
+      out.println("in the end: " + end);
     }
     if (change instanceof MemberChange.Move move) {
       out.println(

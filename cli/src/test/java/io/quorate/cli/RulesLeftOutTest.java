@@ -10,21 +10,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Each rule has a story that goes wrong without it, and well with it; OWN_TERM has none yet, and
- * {@code RaftMutantsTest} shows what it is for.
- */
+/** Each rule has a story that goes wrong without it, and well with it. */
 class RulesLeftOutTest {
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OWN_TERM")
+  @EnumSource
   void itsStoryNeedsTheRule(Rule rule) {
+    rule.protocols().forEach(protocol -> needs(rule, protocol));
+  }
+
+  private static void needs(Rule rule, String protocol) {
     String story =
         Path.of(System.getProperty("quorate.root"), "samples/rules", rule.word() + ".txt")
             .toString();
 
-    CommandRun with =
-        CommandRun.of("sim", "--backend", rule.protocols().get(0), "--scenario", story);
-    CommandRun without = CommandRun.of("sim", "--without", rule.word(), "--scenario", story);
+    CommandRun with = CommandRun.of("sim", "--backend", protocol, "--scenario", story);
+    CommandRun without =
+        CommandRun.of("sim", "--backend", protocol, "--without", rule.word(), "--scenario", story);
 
     assertThat(with.code()).as(with.out()).isZero();
     assertThat(without.code()).as(without.out() + without.err()).isEqualTo(1);

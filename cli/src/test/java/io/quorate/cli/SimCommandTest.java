@@ -117,7 +117,7 @@ class SimCommandTest {
     String late =
         lines.stream()
             .filter(line -> line.startsWith("   15.0") && line.contains("(data"))
-            .filter(line -> line.endsWith("-> 412"))
+            .filter(line -> line.endsWith("-> 412, which n1 does not hear"))
             .findFirst()
             .orElseThrow();
     String key = late.replaceFirst(".* create (log/1/[0-9a-f]+) .*", "$1 ");

@@ -67,7 +67,7 @@ public final class AnnotatedTrace {
   private static boolean isStory(TraceKind kind) {
     return switch (kind) {
       case FAULT, LIFE, ROLE, SNAPSHOT, VIOLATION -> true;
-      case SEND, DELIVER, DROP, PERSIST, COMMIT, CALL, REPLY, NOTE, STORE, EFFECT -> false;
+      case SEND, DELIVER, DROP, PERSIST, COMMIT, CALL, REPLY, NOTE, STORE, EFFECT, IGNORED -> false;
     };
   }
 

@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimBackend;
@@ -46,7 +47,7 @@ final class SimRun {
     SimBackend suited = plan.base().equals(SimPlan.CALM) ? backend.ordinarily() : backend;
     cluster = new SimCluster(world, plan.cluster(), suited, work::stateMachine);
     work.connect(cluster);
-    injector = new FaultInjector(world, cluster);
+    injector = new FaultInjector(world, cluster, work);
   }
 
   SimResult run() {
@@ -55,8 +56,10 @@ final class SimRun {
       work.start();
       injector.plan(plan.faults());
       world.runUntil(plan.timeNanos());
-      injector.stop();
-      prove();
+      if (world.failure() == null) { // else the trace ends with what went wrong
+        injector.stop();
+        prove();
+      }
       if (world.failure() == null) {
         work.checkAll();
       }
@@ -111,6 +114,20 @@ final class SimRun {
       return;
     }
     proveTimers();
+    if (world.failure() == null
+        && isChanging()
+        && !world.runUntil(() -> !isChanging(), world.now() + ANSWER_WITHIN_NANOS)) {
+      world.fail("a change of the members never ends: " + cluster.oracle().members());
+    }
+  }
+
+  /** Whether a change of the members has a step left, and waits for nobody who is dead. */
+  private boolean isChanging() {
+    Configuration members = cluster.oracle().members();
+    return cluster.bucket() == null
+        && members != null
+        && members.members().stream().allMatch(member -> cluster.node(member.node()).isLive())
+        && !ChangeRules.course(members).getLast().equals(members);
   }
 
   /** Those whose time had come when the dead client was forgotten must fire. */

@@ -67,6 +67,9 @@ final class SimScriptTest {
         "at 2001234567ns drop n1 n2",
         "at 2s drop n1 n2 by 3",
         "at 2s paxos crash n1",
+        "at 2s write 7",
+        "when another leads read",
+        "at 2s s3 store-lose-answer",
         "at 2s delay n1 n2 for 30ms",
       })
   void aFaultIsWrittenAsItIsRead(String line) {
@@ -134,7 +137,10 @@ final class SimScriptTest {
         "when n4 leads crash n1 | line 2: nothing can wait for n4; there are n1 to n3",
         "at 1s drop n1     | line 2: drop needs 2 places, but has 1",
         "at 1s cut n1      | line 2: cut needs 2 places, but has 1",
-        "at 1s lose by 1.5 | line 2: ",
+        "at 1s lose by 1.5 | line 2: \"1.5\" in \"at 1s lose by 1.5\" must be a whole number",
+        "at 1s write       | line 2: \"at 1s write\" must name a number from 1 to 999999999",
+        "at 1s write 0     | line 2: \"at 1s write 0\" must name a number from 1 to 999999999",
+        "at 1s zab crash n1 | line 2: \"zab\" in \"at 1s zab crash n1\" is no fault",
       })
   void aWrongLineIsNamed(String line, String sentence) {
     assertThatThrownBy(() -> SimScript.parse("# what it shows\n" + line))

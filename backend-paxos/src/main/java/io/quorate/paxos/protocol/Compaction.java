@@ -4,6 +4,8 @@ package io.quorate.paxos.protocol;
 
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.paxos.protocol.log.PaxosLog;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class Compaction {
   private final PaxosLog log;
   private @Nullable SnapshotRef newest;
+
+  /** Where the log is to be cut as soon as nobody needs it, oldest first. */
+  private final List<SnapshotRef> due = new ArrayList<>();
 
   Compaction(PaxosLog log) {
     this.log = log;
@@ -34,16 +39,20 @@ final class Compaction {
   /**
    * A snapshot was taken.
    *
-   * @param pinned last slot that may be cut for the sake of snapshots on their way
+   * @param pinned last slot that may be cut for the sake of those who are sent snapshots
    */
   void compact(SnapshotRef saved, boolean diskFull, long pinned) {
     SnapshotRef before = newest;
     offer(saved);
-    SnapshotRef cut = diskFull ? saved : before;
-    if (cut != null
-        && cut.slot() > log.base().slot()
-        && cut.slot() <= Math.min(pinned, log.commit())
-        && log.matches(cut.slot(), cut.epoch())) {
+    SnapshotRef wanted = diskFull ? saved : before;
+    if (wanted != null) {
+      due.add(wanted);
+    }
+    SnapshotRef cut = null;
+    while (!due.isEmpty() && due.get(0).slot() <= Math.min(pinned, log.commit())) {
+      cut = due.remove(0);
+    }
+    if (cut != null && cut.slot() > log.base().slot() && log.matches(cut.slot(), cut.epoch())) {
       log.compactThrough(cut);
     }
   }

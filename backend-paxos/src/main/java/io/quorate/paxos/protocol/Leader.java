@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.group.Member;
@@ -134,7 +135,7 @@ final class Leader {
 
   /** Sends entries to all who belong to the group, or may still be needed. */
   private void follow(Now now) {
-    Configuration widest = log.widest();
+    Configuration widest = log.deciders().widest();
     peers.removeIf(peer -> !widest.has(peer.node()));
     for (Member member : widest.members()) {
       if (!member.node().equals(self) && of(member.node()) == null) {
@@ -272,7 +273,11 @@ final class Leader {
 
   /** Whether enough of those have accepted a slot whom the log up to another one names. */
   private boolean isDecided(long slot, long namedAt) {
-    Configuration voters = log.configurations().at(namedAt).configuration();
+    Configuration voters = log.deciders().behind(namedAt);
+    if (log.configurations().at(slot).slot() == slot) {
+      // Rule: Change members only with the log before the change.
+      return quorums.reached(voters, this::throughOf) >= slot;
+    }
     return quorums.reached(voters, node -> hasAccepted(node, slot) ? 1 : 0) == 1;
   }
 
@@ -312,7 +317,7 @@ final class Leader {
     if (next == null) {
       return;
     }
-    if (next.staysVoter(self)) {
+    if (ChangeRules.settled(next).isVoter(self)) {
       configure(next, now, out);
       return;
     }
@@ -346,7 +351,7 @@ final class Leader {
   }
 
   private Configuration deciding() {
-    return log.configurations().at(log.commit()).configuration();
+    return log.deciders().behind(log.commit());
   }
 
   private void confirmRound(Now now, Effects out) {
@@ -480,7 +485,9 @@ final class Leader {
     beginRound(now, out);
     for (Peer peer : peers) {
       SnapshotTransfer transfer = peer.transfer();
-      if (transfer != null) {
+      if (now.monotonicNanos() - peer.contactNanos() > 8 * patienceNanos) {
+        peer.transfer(null); // else the log would be kept for the dead; who returns asks again
+      } else if (transfer != null) {
         transfer.tick(patienceNanos, now, out);
       }
     }

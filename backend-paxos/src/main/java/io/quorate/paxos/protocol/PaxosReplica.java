@@ -25,7 +25,6 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.reads.ForwardedReads;
-import io.quorate.core.transfer.SnapshotTransfer;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -219,7 +218,7 @@ public final class PaxosReplica implements ReplicaCore {
   @SuppressWarnings(
       "ReferenceEquality") // asked after each event; an equal one told twice is no harm
   private void tellMembers(Effects out) {
-    Configuration inForce = log.widest();
+    Configuration inForce = log.deciders().widest();
     if (inForce != toldMembers) {
       toldMembers = inForce;
       out.members(inForce);
@@ -258,7 +257,7 @@ public final class PaxosReplica implements ReplicaCore {
             || message instanceof Promise
             || message instanceof Fetch
             || message instanceof Fetched;
-    if (from.equals(self) || !(news || log.widest().has(from))) {
+    if (from.equals(self) || !(news || log.deciders().widest().has(from))) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
       return;
     }
@@ -282,16 +281,13 @@ public final class PaxosReplica implements ReplicaCore {
    * misses it. Whoever lags far had better not lead, or could only by a snapshot.
    */
   private void onPrepare(NodeId from, Prepare question, Now now, Effects out) {
-    boolean content =
-        standing.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())
-            && !question.insists()
-            && !from.equals(standing.leader());
-    if (content
-        || !standing.isWhole()
-        || question.last() + LAG_MAX < log.commit()
-        || question.commit() < log.base().slot()
-        || proposer.prefersItself(from, question, now)
-        || !acceptor.isFree(from, question.ballot())) {
+    String refusal = againstPromise(from, question, now);
+    if (refusal != null) {
+      out.trace(new Trace.Noted("paxos no promise", from + " gets none: " + refusal));
+      if (standing.leader() == null && lagsFar(question)) {
+        // Others may promise it. This replica must lead instead, and would ask too low each time.
+        proposer.hear(question.ballot());
+      }
       acceptor.refuse(from, question, out);
       return;
     }
@@ -299,6 +295,31 @@ public final class PaxosReplica implements ReplicaCore {
     acceptor.promise(from, question);
     proposer.follow(null, from + " asks for ballot " + question.ballot(), now, out);
     proposer.giveWay(now);
+  }
+
+  private boolean lagsFar(Prepare question) {
+    return question.last() + LAG_MAX < log.commit() || question.commit() < log.base().slot();
+  }
+
+  /** Why a proposer gets no promise; null if it gets one. */
+  private @Nullable String againstPromise(NodeId from, Prepare question, Now now) {
+    if (standing.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())
+        && !question.insists()
+        && !from.equals(standing.leader())) {
+      return "a leader was heard just now";
+    }
+    if (!standing.isWhole()) {
+      return "the acceptor may have forgotten what it accepted";
+    }
+    if (lagsFar(question)) {
+      return "its log is too far behind";
+    }
+    if (proposer.prefersItself(from, question, now)) {
+      return "the acceptor asks, too, and comes first";
+    }
+    return acceptor.isFree(from, question.ballot())
+        ? null
+        : "ballot " + log.promised() + " is promised already";
   }
 
   /** Somebody has promised another ballot: a leader without that one's help takes a higher one. */
@@ -430,8 +451,7 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     long pinned = Long.MAX_VALUE;
     for (Peer peer : leading == null ? List.<Peer>of() : leading.peers()) {
-      SnapshotTransfer transfer = peer.transfer();
-      pinned = transfer == null ? pinned : Math.min(pinned, transfer.snapshot().slot());
+      pinned = Math.min(pinned, peer.pinned(snapshot.slot(), standing.diskFull()));
     }
     compaction.compact(snapshot, standing.diskFull(), pinned);
   }

@@ -3,6 +3,7 @@
 package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.transfer.CatchUp;
 import io.quorate.core.transfer.SnapshotTransfer;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import java.util.TreeSet;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** What a leader knows of another acceptor in its ballot. */
 final class Peer {
   private final NodeId node;
+  private final CatchUp catchUp = new CatchUp();
   private final TreeSet<Long> beyond = new TreeSet<>();
   private long through;
   private long round;
@@ -74,5 +76,16 @@ final class Peer {
 
   void transfer(@Nullable SnapshotTransfer next) {
     transfer = next;
+    if (next != null) {
+      catchUp.begin(next.snapshot().slot());
+    }
+  }
+
+  /** Last slot that may be cut, behind a snapshot of slot {@code newest}, for its sake. */
+  long pinned(long newest, boolean diskFull) {
+    if (transfer != null) {
+      return transfer.snapshot().slot();
+    }
+    return diskFull ? Long.MAX_VALUE : catchUp.pinned(through, newest);
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.lead.Patience;
 import io.quorate.core.log.Entry;
@@ -250,6 +251,11 @@ final class Proposer {
 
   /** Phase 1a: asks for a ballot higher than any that is known. */
   void bid(boolean insists, Now now, Effects out) {
+    long decided = log.deciders().endedJoint();
+    if (decided > log.commit()) { // Rule: End a change without the old voters.
+      log.commitTo(decided);
+      out.commit(decided);
+    }
     long ballot = Math.max(highest, log.promised()) + 1;
     Bid next = new Bid(ballot, insists, now.monotonicNanos());
     bid = next;
@@ -267,7 +273,7 @@ final class Proposer {
   /** Whose promises are needed, as far as this log knows. */
   private void nameVoters(Bid open) {
     open.deciding.clear();
-    open.deciding.addAll(log.deciding());
+    open.deciding.addAll(log.deciders().all());
   }
 
   /**
@@ -361,7 +367,7 @@ final class Proposer {
         own = false; // a no-op takes its place
       }
     }
-    if (!log.widest().isVoter(standing.self())) {
+    if (!log.deciders().widest().isVoter(standing.self())) {
       follow(null, "has learned that it is not a voter any more", now, out);
     } else if (knowsAllVoters(open, values)) {
       take(open, latest, values, now, out);
@@ -436,7 +442,13 @@ final class Proposer {
    * what no quorum has had.
    */
   private boolean mayBeDecided(Bid open, Vote vote) {
-    Configuration voters = log.configurations().at(log.commit()).configuration();
+    // Behind a joint configuration, its new voters may have been enough.
+    return open.deciding.stream()
+        .map(ChangeRules::settled)
+        .anyMatch(voters -> mayBeDecided(open, vote, voters));
+  }
+
+  private boolean mayBeDecided(Bid open, Vote vote, Configuration voters) {
     return quorums.reached(
             voters,
             node -> {

@@ -5,8 +5,10 @@ package io.quorate.paxos.world;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -34,9 +36,21 @@ public final class BallotRules implements ProtocolInvariant {
   private final Map<Place, ChainHash> proposed = new HashMap<>();
   private final Map<Long, NodeId> proposers = new HashMap<>();
   private final Map<Long, Entry> decided = new HashMap<>();
+  private final Map<NodeId, Long> through = new HashMap<>();
 
   /** The last ballot in which an acceptor has said that it accepted a slot. */
   private final Map<NodeId, TreeMap<Long, Long>> accepted = new HashMap<>();
+
+  private final boolean decidesAlone;
+
+  /** For groups in which a majority decides. */
+  public BallotRules() {
+    this(0);
+  }
+
+  BallotRules(int acceptQuorum) {
+    decidesAlone = acceptQuorum == 1;
+  }
 
   @Override
   public void onEvent(NodeId node, Event event) {}
@@ -58,6 +72,7 @@ public final class BallotRules implements ProtocolInvariant {
       }
       case Alive alive -> proposes(from, alive.ballot());
       case Accepted answer -> {
+        through.merge(from, answer.through(), Math::max);
         TreeMap<Long, Long> slots = accepted.computeIfAbsent(from, node -> new TreeMap<>());
         for (long slot = Math.max(1, answer.through() - LOOKED_BACK);
             slot <= answer.through();
@@ -73,7 +88,37 @@ public final class BallotRules implements ProtocolInvariant {
 
   @Override
   public void onCommitted(NodeId node, Entry entry) {
-    decided.putIfAbsent(entry.slot(), entry);
+    boolean first = decided.putIfAbsent(entry.slot(), entry) == null;
+    if (first && !decidesAlone && entry.kind() == EntryKind.CONFIGURATION) {
+      hasSecondCopy(node, entry);
+    }
+  }
+
+  /**
+   * Rule: Change members only with the log before the change. Whatever the quorum: if it took
+   * another voter's help, then one that has no gap.
+   */
+  private void hasSecondCopy(NodeId leader, Entry change) {
+    boolean helped = false;
+    boolean whole = false;
+    for (NodeId voter : Configuration.decode(change.body()).voters()) {
+      if (!voter.equals(leader)) {
+        helped |= accepted.getOrDefault(voter, new TreeMap<>()).containsKey(change.slot());
+        whole |= through.getOrDefault(voter, 0L) >= change.slot();
+      }
+    }
+    Check.that(
+        whole || !helped, "of the voters of %s only %s has the log before it", change, leader);
+  }
+
+  @Override
+  public String describe(byte[] hardState) {
+    HardState state = HardState.decode(hardState);
+    return "ballot "
+        + state.promised()
+        + (state.to() == null ? "" : ", promised to " + state.to())
+        + (state.ahead().isEmpty() ? "" : ", " + state.ahead().size() + " accepted beyond a gap")
+        + (state.memory().isWhole() ? "" : ", memory incomplete");
   }
 
   /** Rule: Propose what was accepted last. That takes acceptors that tell it. */

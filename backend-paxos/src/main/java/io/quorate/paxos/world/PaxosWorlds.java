@@ -32,6 +32,9 @@ public final class PaxosWorlds {
   /** Paxos with this configuration. */
   public static SimBackend with(PaxosConfig config) {
     return new SimBackend(
-        "paxos", random -> new PaxosBackend(config), TRAITS, () -> List.of(new BallotRules()));
+        "paxos",
+        random -> new PaxosBackend(config),
+        TRAITS,
+        () -> List.of(new BallotRules(config.acceptQuorum())));
   }
 }

@@ -2,7 +2,9 @@
 
 package io.quorate.paxos.mutant;
 
+import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.SourceMutant;
+import io.quorate.sim.rule.Rule;
 
 /** Rules without which Paxos is wrong; each is broken by itself. */
 final class PaxosMutants {
@@ -64,12 +66,7 @@ final class PaxosMutants {
 
   /** The first value that is found wins. */
   static SourceMutant anyValue() {
-    return mutant(
-        "choose any value instead of that of the highest ballot (rule: Propose what was accepted"
-            + " last)",
-        PROPOSER,
-        "one.in() >= other.in() ? one : other",
-        "one");
+    return RuleMutants.without(Rule.HIGHEST_BALLOT);
   }
 
   /** What was accepted in another ballot is counted, too. */
@@ -127,8 +124,8 @@ final class PaxosMutants {
     return mutant(
         "promise without memory (rule: Promise only with a whole memory)",
         REPLICA,
-        "|| !standing.isWhole()\n",
-        "\n");
+        "if (!standing.isWhole()) {\n      return \"the acceptor",
+        "if (false) {\n      return \"the acceptor");
   }
 
   /** Voters whom only an accepted value names are not asked. */
@@ -174,5 +171,29 @@ final class PaxosMutants {
         PROPOSER,
         "standing.contact(now.monotonicNanos());\n    }\n    restartTimer",
         "}\n    restartTimer");
+  }
+
+  /** New voters take over who lack what the old ones have decided. */
+  static SourceMutant membersBeyondGap() {
+    return mutant(
+        "decide on members beyond a gap (rule: Change members only with the log before the change)",
+        LEADER,
+        "log.configurations().at(slot).slot() == slot",
+        "false");
+  }
+
+  /** Voters that were let go are still waited for. */
+  static SourceMutant oldVotersAwaited() {
+    return mutant(
+        "wait for voters that have left (rule: End a change without the old voters)",
+        PROTOCOL + "log.Deciders",
+        "return views.get(i).slot();",
+        "return 0;");
+  }
+
+  /** The one replica that can lead always asks for a ballot that is taken. */
+  static SourceMutant refusedBallotUnheard() {
+    return mutant(
+        "forget a ballot that was refused", REPLICA, "proposer.hear(question.ballot());", "");
   }
 }

@@ -5,6 +5,7 @@ package io.quorate.paxos.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.paxos.protocol.AcceptTest;
+import io.quorate.paxos.protocol.CompactionTest;
 import io.quorate.paxos.protocol.DecideTest;
 import io.quorate.paxos.protocol.LeaseTest;
 import io.quorate.paxos.protocol.PromiseTest;
@@ -20,6 +21,16 @@ final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            MemberMutants.cutBehindSentSnapshot(),
+            CompactionTest.class,
+            "theLogBehindASentSnapshotIsKept",
+            "what n3 needs next"),
+        story(
+            MemberMutants.snapshotNamesNobody(),
+            AcceptTest.class,
+            "aSnapshotNamesTheMembersOfADamagedEntry",
+            "the members of the snapshot"),
         story(
             PaxosMutants.acceptBelowPromise(),
             AcceptTest.class,
@@ -76,6 +87,21 @@ final class PaxosMutantsTest implements MutantSuite {
             DecideTest.class,
             "itsOwnAcceptanceCountsOnceItIsDurable",
             ""),
+        story(
+            PaxosMutants.membersBeyondGap(),
+            DecideTest.class,
+            "nobodyLeavesWithTheSecondCopyOfASlot",
+            "n1 alone"),
+        story(
+            PaxosMutants.oldVotersAwaited(),
+            MemberStoriesTest.class,
+            "theNewVotersNeedNoOldOne",
+            ""),
+        story(
+            PaxosMutants.refusedBallotUnheard(),
+            ProposeTest.class,
+            "whoRefusesALaggardAsksAboveItsBallot",
+            "above what"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -8,12 +8,17 @@ import static io.quorate.paxos.protocol.Fixture.accept;
 import static io.quorate.paxos.protocol.Fixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
+import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
 import io.quorate.paxos.message.PaxosMessage.Outbid;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
+import io.quorate.sim.contract.LogWithLearner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -88,5 +93,17 @@ public final class AcceptTest {
     assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 2, 4));
     f.receive(N2, accept(1, 2, 1, 1));
     assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 3, 4));
+  }
+
+  @Test
+  public void aSnapshotNamesTheMembersOfADamagedEntry() {
+    SnapshotRef snapshot = LogWithLearner.snapshot();
+    Fixture n1 = Fixture.ofThree().receive(N2, new Accept(1, 0, 3, LogWithLearner.entries()));
+    n1.persist().damaged(2).start().receive(N2, new Alive(1, 3, 3, 1, Long.MAX_VALUE, 0));
+    assertThat(n1.status().commitSlot()).isEqualTo(3);
+    assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
+    n1.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    n1.step(new Event.SnapshotReceived(snapshot, 4, true));
+    assertThat(n1.out().members).as("the members of the snapshot").endsWith(LogWithLearner.MEMBERS);
   }
 }

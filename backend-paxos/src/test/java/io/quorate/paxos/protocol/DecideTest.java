@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
@@ -16,6 +18,7 @@ import io.quorate.paxos.message.PaxosMessage.Outbid;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Phase 2, as a leader sees it. */
@@ -84,5 +87,26 @@ public final class DecideTest {
     assertThat(f.sentTo(N3, TakeOver.class)).isEmpty();
     f.accepted(N3, f.status().lastSlot());
     assertThat(f.sentTo(N3, TakeOver.class)).hasSize(1);
+  }
+
+  @Test // Rule: Change members only with the log before the change
+  public void nobodyLeavesWithTheSecondCopyOfASlot() {
+    Fixture f = Fixture.ofThree().lead();
+    long before = f.status().lastSlot();
+    f.accepted(N2, before).accepted(N3, before).propose("a").persist().accepted(N3, before + 1);
+    ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N3), null, true);
+    f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
+
+    // n2 has missed "a", and accepts each step of the change beyond that gap.
+    for (int step = 0; step < 4; step++) {
+      long last = f.persist().status().lastSlot();
+      Long[] beyond = LongStream.rangeClosed(before + 2, last).boxed().toArray(Long[]::new);
+      f.accepted(N3, last).receive(N2, accepted(f, before, beyond));
+    }
+    long waiting = f.status().lastSlot();
+    assertThat(f.status().commitSlot()).as("n1 alone would be left with it").isLessThan(waiting);
+
+    f.accepted(N2, waiting);
+    assertThat(f.status().commitSlot()).isEqualTo(waiting);
   }
 }

@@ -83,6 +83,12 @@ final class Fixture {
     return this;
   }
 
+  /** The next start cannot read this slot. */
+  Fixture damaged(long slot) {
+    disk.corrupt(slot, 110);
+    return this;
+  }
+
   /** Begins anew with what is durable. */
   Fixture start() {
     nanos += 1_000_000_000L;

@@ -12,10 +12,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Event;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Alive;
@@ -26,6 +30,7 @@ import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Phase 1, as a proposer sees it. */
@@ -158,5 +163,46 @@ public final class ProposeTest {
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(text(f.entry(3))).isEqualTo("slot 3 of ballot 2");
     assertThat(f.entry(3).epoch()).isEqualTo(ballot);
+  }
+
+  @Test // Rule: End a change without the old voters
+  public void whoHasTheEndOfAChangeAsksTheNewVotersAlone() {
+    Fixture f = Fixture.ofGroup(2).start().lead();
+    f.accepted(N2, f.status().lastSlot());
+    ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N2), null, true);
+    f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
+    while (Configuration.decode(f.entry(f.status().lastSlot()).body()).has(N2)) {
+      f.persist().accepted(N2, f.status().lastSlot());
+    }
+
+    f.persist().start().tick().persist();
+
+    assertThat(f.status().role()).as("n2 has stopped").isEqualTo(Role.LEADER);
+    assertThat(f.status().commitSlot()).isEqualTo(f.status().lastSlot());
+  }
+
+  @Test // Rule: Fill gaps with no-ops
+  public void aChangeOfMembersBehindAGapIsGivenUp() {
+    byte[] members = Configuration.ofVoters(List.of(Fixture.N1, N2)).encode();
+    ChainHash lost = Fixture.entries(1).getFirst().hash();
+    Entry change = Entry.control(EntryKind.CONFIGURATION, 2, 1, 2, 1, lost, members);
+    Fixture f = Fixture.ofThree();
+    long ballot = f.bid();
+
+    f.receive(N2, promise(ballot, vote(2, 1, 1)));
+    f.receive(N2, new Fetched(ballot, List.of(change))).persist();
+
+    assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test // else those who lag outbid the only one that can lead, again and again
+  public void whoRefusesALaggardAsksAboveItsBallot() {
+    long[] epochs = LongStream.generate(() -> 1).limit(1_100).toArray();
+    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, epochs)).persist();
+    f.receive(N2, new Alive(1, 1_100, 1_100, 1, Long.MAX_VALUE, 0)).persist().pass(5_000).bid();
+
+    f.receive(N3, new Prepare(9, 0, 0, false));
+
+    assertThat(f.pass(5_000).bid()).as("above what n2 may have promised n3").isEqualTo(10);
   }
 }

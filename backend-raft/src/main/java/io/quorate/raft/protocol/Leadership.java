@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.lead.Handover;
@@ -321,7 +322,7 @@ final class Leadership {
     if (next == null) {
       return;
     }
-    if (next.staysVoter(self)) {
+    if (ChangeRules.settled(next).isVoter(self)) {
       configure(next, now, out);
       return;
     }

@@ -475,7 +475,8 @@ public final class RaftReplica implements ReplicaCore {
     long pinned = Long.MAX_VALUE;
     if (leading != null) {
       have = leading.replicator().liveFollowersHave(liveNanos, now);
-      pinned = leading.replicator().pinnedBySnapshots(liveNanos, now);
+      pinned =
+          leading.replicator().pinnedBySnapshots(snapshot.slot(), state.diskFull(), liveNanos, now);
     }
     compaction.compact(state.diskFull(), have, pinned, nextLoadId(), out);
   }

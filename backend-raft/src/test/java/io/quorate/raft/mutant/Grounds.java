@@ -4,12 +4,12 @@ package io.quorate.raft.mutant;
 
 import io.quorate.core.client.ClientOptions;
 import io.quorate.raft.RaftConfig;
-import io.quorate.raft.RaftConfig.Pipeline;
 import io.quorate.raft.RaftConfig.Safeguards;
 import io.quorate.raft.RaftConfig.Timing;
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.SimPlan;
+import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
@@ -20,10 +20,14 @@ import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.sim.workload.WorkloadOptions;
-import io.quorate.sim.world.SimRandom;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -73,44 +77,20 @@ final class Grounds {
     }
   }
 
-  /**
-   * One election after the other: replicas are cut off and restarted all the time, and entries go
-   * one by one over slow links.
-   */
-  static final class Elections implements LongFunction<@Nullable String> {
+  /** Figure 8 of the paper, as learners are shown it; the seed decides who is elected. */
+  static final class FigureEight implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      RaftConfig config =
-          RaftConfig.defaults()
-              .with(timing(150, 200))
-              .with(new Safeguards(false, false, false, 0.01))
-              .with(new Pipeline(1, 1, 1, 32, 16 << 20, 64 << 20));
-      ClusterOptions cluster =
-          cluster(
-              new LinkProfile(2 * MILLI, 2 * MILLI, 0, 0, 0, 0, true, 0), 5 * MILLI, 10 * MILLI);
-      return new Ground(config, cluster, 20_000 * MILLI, workload(0.2, 0))
-          .failure(seed, unrest(seed));
-    }
-
-    private static List<Fault> unrest(long seed) {
-      SimRandom random = new SimRandom(seed).child("unrest");
-      List<Fault> faults = new ArrayList<>();
-      long at = 500;
-      while (at < 20_000) {
-        String node = random.chance(0.5) ? "leader" : "n" + (1 + random.below(3));
-        boolean crash = random.chance(0.5);
-        long duration = crash ? random.between(1, 100) : random.between(50, 500);
-        faults.add(
-            new Fault(
-                crash ? FaultKind.CRASH : FaultKind.ISOLATE,
-                at * MILLI,
-                node,
-                "-",
-                0,
-                duration * MILLI));
-        at += random.between(20, 300);
+      Path story = Path.of(System.getProperty("quorate.root"), "samples/rules/own-term.txt");
+      try {
+        return Simulation.of(RaftWorlds.swarm())
+            .run(
+                SimScript.parse(
+                    Files.readString(story), OptionalLong.of(seed), OptionalLong.empty()))
+            .failure();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-      return faults;
     }
   }
 

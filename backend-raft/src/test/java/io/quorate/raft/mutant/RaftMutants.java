@@ -75,7 +75,7 @@ final class RaftMutants {
   /** Paper, §5.2: two candidates win the same term. */
   static SourceMutant twoVotes() {
     return SourceMutant.named("vote twice in a term")
-        .replace(RAFT, ELECTIONS, "(given == null || given.equals(from))", "(given != from)");
+        .replace(RAFT, ELECTIONS, "given != null && !given.equals(from)", "given == from");
   }
 
   /** Paper, §5.4.1: a leader lacks what was committed. */

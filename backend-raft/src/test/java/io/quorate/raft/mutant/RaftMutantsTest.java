@@ -7,6 +7,7 @@ import static io.quorate.sim.mutant.MutantCase.story;
 import io.quorate.raft.protocol.CommittedBeforeTest;
 import io.quorate.raft.protocol.MemberChangeTest;
 import io.quorate.raft.protocol.RepairTest;
+import io.quorate.raft.protocol.SnapshotTest;
 import io.quorate.raft.story.ForgetfulMemberStoriesTest;
 import io.quorate.raft.story.FullDiskStoriesTest;
 import io.quorate.raft.story.LostMemoryStoriesTest;
@@ -26,6 +27,16 @@ final class RaftMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            MemberMutants.cutBehindSentSnapshot(),
+            SnapshotTest.class,
+            "theLogBehindASentSnapshotIsKept",
+            "what n3 needs next"),
+        story(
+            MemberMutants.snapshotNamesNobody(),
+            RepairTest.class,
+            "aSnapshotNamesTheMembersOfADamagedEntry",
+            "the members of the snapshot"),
         member(MemberMutants.learnersVote(), "learnersHaveNoVote", "known to one voter of three"),
         member(
             MemberMutants.removedGoesOn(),
@@ -129,7 +140,9 @@ final class RaftMutantsTest implements MutantSuite {
         takeover(RaftMutants.voteNotWritten(), 2, "but would forget it"),
         takeover(RaftMutants.joinedRound(), 4, "stale read"),
         new MutantCase(
-            RaftMutants.oldTermsCounted(), new Worlds(Grounds.Elections.class, 11, 70), ""),
+            RaftMutants.oldTermsCounted(),
+            new Worlds(Grounds.FigureEight.class, 7, 70),
+            "without the committed"),
         new MutantCase(
             RaftMutants.readWithoutRound(),
             new Worlds(Grounds.LostLeader.class, 1, 4),

@@ -33,6 +33,7 @@ import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.message.RaftMessage.StaleTerm;
 import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import io.quorate.raft.message.RaftMessage.VoteReply;
+import io.quorate.sim.contract.LogWithLearner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -387,5 +388,19 @@ public class RepairTest {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).start();
     replica.receive(NodeId.of("n9"), new FetchEntries(1, faulty(THREE, 1)));
     assertThat(replica.out().sent).isEmpty();
+  }
+
+  @Test
+  public void aSnapshotNamesTheMembersOfADamagedEntry() {
+    SnapshotRef snapshot = LogWithLearner.snapshot();
+    Fixture replica = Fixture.ofThree().log(LogWithLearner.entries()).damaged(2).start();
+    replica.receive(N2, new Append(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, List.of()));
+    assertThat(replica.status().commitSlot()).isEqualTo(3);
+    assertThat(replica.out().members).doesNotContain(LogWithLearner.MEMBERS);
+    replica.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    replica.step(new Event.SnapshotReceived(snapshot, 4, true));
+    assertThat(replica.out().members)
+        .as("the members of the snapshot")
+        .endsWith(LogWithLearner.MEMBERS);
   }
 }

@@ -24,7 +24,7 @@ import io.quorate.sim.contract.RecordingEffects;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots and compaction: paper §7; dissertation §5.1 to §5.3. */
-class SnapshotTest {
+public class SnapshotTest {
   private static final RaftConfig SMALL_CHUNKS = RaftConfig.defaults().with(new Snapshots(4, 0, 0));
 
   private static SnapshotChunk chunk(long term, SnapshotRef ref, long offset, int length) {
@@ -255,5 +255,17 @@ class SnapshotTest {
     assertThat(leader.out().chunkReads.get(0).snapshot()).isEqualTo(newer);
     leader.acknowledge(N3, 5);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("replicate");
+  }
+
+  /** Else a follower whose transfer takes long gets one snapshot after the other. */
+  @Test
+  public void theLogBehindASentSnapshotIsKept() {
+    Fixture leader = leaderThatMustSendASnapshot(snapshotOf(4, 1, 1, 1));
+    leader.acknowledge(N2, 4).step(new Event.Applied(4)).acknowledge(N3, 3);
+    SnapshotRef newer =
+        new SnapshotRef(
+            "newer", 4, 2, leader.entry(4).hash(), 3, Fixture.WALL, new byte[0], 8, new byte[32]);
+    leader.step(new Event.SnapshotSaved(newer));
+    assertThat(leader.status().firstSlot()).as("what n3 needs next").isEqualTo(4);
   }
 }

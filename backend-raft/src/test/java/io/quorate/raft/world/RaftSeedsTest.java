@@ -68,6 +68,13 @@ final class RaftSeedsTest implements SwarmContract {
     assertThat(result.failure()).as(result.report()).isNull();
   }
 
+  /** A snapshot took the place of a damaged configuration, and the older members stayed. */
+  @Test
+  void aSnapshotThatReplacesADamagedConfigurationNamesTheMembers() {
+    SimResult result = SWARM.time(Duration.ofSeconds(60)).seed(80289).run();
+    assertThat(result.failure()).as(result.report()).isNull();
+  }
+
   /** A leader that had read its log with a damaged configuration never fed a newcomer. */
   @Test
   void aDamagedConfigurationCountsOnceItIsPutBack() {

@@ -302,6 +302,7 @@ final class Following implements Claim.Candidate {
     }
     moveOn();
     state.enter(Phase.FOLLOWER, "the log grows, though the leader is not heard");
+    out.trace(new Trace.Noted("s3 no take-over", state.reason()));
     if (contact.isMissing()) {
       // That may have been its last: a living one goes on.
       long soon = site.config().timing().heartbeatInterval().toNanos() / 5;

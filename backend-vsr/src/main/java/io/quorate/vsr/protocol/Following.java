@@ -223,7 +223,7 @@ final class Following {
       followWithLog(primary, log.op(), now, out);
     } else {
       log.offer(complete);
-      log.compactThrough(complete.base()); // it takes the place of what is damaged
+      log.compactThrough(complete); // it takes the place of what is damaged
     }
     log.flush(now, out);
     out.install(complete);

@@ -326,9 +326,13 @@ final class Primary {
 
   /** Quorums that are set by hand fit groups of one size only. */
   private @Nullable Refusal misfit(Configuration begun) {
-    Configuration next = ChangeRules.next(begun, node -> true);
-    String why = next == null ? "" : group.misfit(ChangeRules.settled(next).voters().size());
-    return why.isEmpty() ? null : Refusal.of(RefusalCode.UNSUPPORTED, why);
+    for (Configuration step : ChangeRules.course(begun)) {
+      String why = group.misfit(step.voters().size());
+      if (!why.isEmpty()) {
+        return Refusal.of(RefusalCode.UNSUPPORTED, why);
+      }
+    }
+    return null;
   }
 
   /** Takes a change of the members further, if it may go on. */
@@ -369,6 +373,11 @@ final class Primary {
 
   /** Learners have come or gone, while the voters are the same. */
   void meetMembers(Now now, Effects out) {
+    for (Peer peer : peers.all()) {
+      if (!group.has(peer.node())) {
+        snapshots.forget(peer.node());
+      }
+    }
     for (NodeId newcomer : peers.meet(now)) {
       startView(newcomer, 0, out);
     }
@@ -563,7 +572,7 @@ final class Primary {
         snapshots.forget(peer.node());
       }
     }
-    checkpoints.compact(signs.quorumCheckpoint(), snapshots.pinned(), out);
+    checkpoints.compact(signs.quorumCheckpoint(), snapshots.pinned(peers::match, diskFull), out);
     if (wantedView() == 0) {
       beginRound(
           pauseNanos, now, out); // else backups would take back the votes that were asked of them

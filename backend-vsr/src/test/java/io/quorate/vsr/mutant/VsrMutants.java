@@ -368,4 +368,11 @@ final class VsrMutants {
             VSR, PRIMARY, "    if (!open\n        || log.nextVoters() != null\n", "    if (!open\n")
         .replace(VSR, PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
   }
+
+  /** A view begins among the members of before, though the log names others. */
+  static SourceMutant membersUnread() {
+    return SourceMutant.named(
+            "lead the old members (rule: Know the members before the view begins)")
+        .replace(VSR, GATHERING, "!log.membersUnread()", "true");
+  }
 }

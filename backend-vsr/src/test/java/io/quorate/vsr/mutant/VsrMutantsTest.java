@@ -12,9 +12,11 @@ import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.protocol.AmnesiaTest;
+import io.quorate.vsr.protocol.DamageTest;
 import io.quorate.vsr.protocol.MemberChangeTest;
 import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
+import io.quorate.vsr.protocol.StateTransferTest;
 import io.quorate.vsr.story.DamagedLogStoriesTest;
 import io.quorate.vsr.story.FullDiskStoriesTest;
 import io.quorate.vsr.story.MemberStoriesTest;
@@ -56,6 +58,23 @@ final class VsrMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            MemberMutants.cutBehindSentSnapshot(),
+            StateTransferTest.class,
+            "theLogBehindASentSnapshotIsKept",
+            "what n3 needs next"),
+        member(
+            MemberMutants.allVotersGoAtOnce(), "theOnlyVoterIsReplaced", "the only voter has gone"),
+        story(
+            MemberMutants.snapshotNamesNobody(),
+            DamageTest.class,
+            "aSnapshotNamesTheMembersOfADamagedEntry",
+            "the members of the snapshot"),
+        story(
+            VsrMutants.membersUnread(),
+            DamageTest.class,
+            "whoCannotReadTheMembersBeginsNoView",
+            "StartView"),
         member(MemberMutants.learnersVote(), "learnersHaveNoVote", "known to one voter of three"),
         member(
             MemberMutants.removedGoesOn(),

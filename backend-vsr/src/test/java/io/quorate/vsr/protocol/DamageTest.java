@@ -12,18 +12,22 @@ import io.quorate.api.Role;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
+import io.quorate.sim.contract.LogWithLearner;
+import io.quorate.vsr.message.LogShape;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetPrepares;
 import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.StartView;
+import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Damaged ops: perhaps acknowledged, so never denied, and mended by their hash. */
-final class DamageTest {
+public final class DamageTest {
   private static Commit commit(long op, long commit) {
     return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
@@ -173,5 +177,31 @@ final class DamageTest {
     assertThat(n1.lastTo(N3, Prepares.class).entries())
         .extracting(Entry::hash)
         .containsExactly(entries(1, 1, 1).get(2).hash());
+  }
+
+  @Test
+  public void aSnapshotNamesTheMembersOfADamagedEntry() {
+    SnapshotRef snapshot = LogWithLearner.snapshot();
+    Fixture n1 = new Fixture().left(1, 1, LogWithLearner.entries());
+    n1.disk().corrupt(2, 110);
+    n1.start().receive(N2, commit(3, 3));
+    assertThat(n1.status().commitSlot()).isEqualTo(3);
+    assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
+    n1.receive(N2, new StateChunk(1, snapshot, 0, new byte[4]));
+    n1.step(new Event.SnapshotReceived(snapshot, 4, true));
+    assertThat(n1.out().members).as("the members of the snapshot").endsWith(LogWithLearner.MEMBERS);
+  }
+
+  @Test // other committed ops may be mended later
+  public void whoCannotReadTheMembersBeginsNoView() {
+    List<Entry> ops = LogWithLearner.entries();
+    LogShape log = new LogShape(0, 0, List.of(new LogShape.Run(1, 1)), 3, ops.getLast().hash());
+    Fixture n1 = new Fixture().left(3, 1, ops);
+    n1.disk().corrupt(2, 110);
+    n1.start().receive(N2, new DoViewChange(3, 1, 3, log, 3, List.of())).persist();
+    assertThat(n1.sentTo(N2, StartView.class)).isEmpty();
+    n1.receive(N2, new Prepares(3, ops.subList(1, 2))).persist().tick();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    assertThat(n1.out().members).endsWith(LogWithLearner.MEMBERS);
   }
 }

@@ -59,11 +59,14 @@ final class Fixture {
 
   /** What a replica of a group of three finds that left this on its disk. */
   Fixture left(long view, long lastNormalView, long... viewsOfOrigin) {
+    return left(view, lastNormalView, entries(viewsOfOrigin));
+  }
+
+  Fixture left(long view, long lastNormalView, List<Entry> entries) {
     LogStore writer = disk.open();
     writer.recover(null, 1 << 20);
     byte[] block = new Superblock(view, lastNormalView, false, null).encode();
-    writer.write(
-        List.of(new DurableWrite(++token, block, List.of(), 0, null, entries(viewsOfOrigin))));
+    writer.write(List.of(new DurableWrite(++token, block, List.of(), 0, null, entries)));
     return this;
   }
 

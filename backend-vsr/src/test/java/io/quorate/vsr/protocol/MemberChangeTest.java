@@ -9,9 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
 import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.message.VsrMessage.GetPrepares;
 import io.quorate.vsr.message.VsrMessage.Members;
 import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.StateChunk;
 import org.junit.jupiter.api.Test;
 
 /** Members change by ops of the log: VRR §7. */
@@ -63,5 +67,21 @@ public final class MemberChangeTest {
     assertThat(primary.status().commitSlot()).as("on one voter and a learner").isEqualTo(4);
     primary.acknowledge(N2, 5);
     assertThat(primary.status().commitSlot()).isEqualTo(5);
+  }
+
+  /** Nobody looks after a replica that is gone, so its snapshot would be on its way for ever. */
+  @Test
+  void nothingIsSentToALearnerThatWasRemoved() {
+    Fixture primary =
+        Fixture.serving(VsrConfig.defaults().with(new VsrConfig.Snapshots(4, 0)), 1, 2);
+    SnapshotRef snapshot = Fixture.snapshotOf(8, 1, 2);
+    primary.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshot)).change(LEARNER);
+    primary.persist().acknowledge(N2, 4, 2).run(50).persist();
+    primary.receive(N4, new GetPrepares(3, 1, Long.MAX_VALUE));
+    assertThat(primary.out().chunkReads).hasSize(1);
+    primary.change(new MemberChange.Remove(N4));
+    primary.persist().acknowledge(N2, 5, 2);
+    primary.step(new Event.SnapshotChunk(N4, snapshot, 0, new byte[4]));
+    assertThat(primary.sentTo(N4, StateChunk.class)).isEmpty();
   }
 }

@@ -31,7 +31,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Ops and snapshots for whoever lacks them (VRR §5.2), and the cut behind checkpoints (§5.1). */
-final class StateTransferTest {
+public final class StateTransferTest {
   private static final VsrConfig SMALL = VsrConfig.defaults().with(new Snapshots(4, 0));
   private static final Entry FOURTH = entries(1, 1, 1, 2).get(3);
 
@@ -305,5 +305,17 @@ final class StateTransferTest {
     n1.receive(N2, commit(1, 3, 3, 0)).step(new Event.Applied(3));
     n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1))).receive(N2, commit(1, 3, 3, 3));
     assertThat(n1.status().firstSlot()).isEqualTo(3);
+  }
+
+  @Test // else a backup whose transfer takes long gets one snapshot after the other
+  public void theLogBehindASentSnapshotIsKept() {
+    SnapshotRef ref = snapshotOf(4, 1, 1, 1);
+    Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
+    n1.acknowledge(N2, 4, 4).step(new Event.Applied(4));
+    n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 2)));
+    n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 3)).run(50);
+    assertThat(n1.status().firstSlot()).as("what n3 needs next").isEqualTo(4);
+    n1.acknowledge(N3, 4, 3).run(50);
+    assertThat(n1.status().firstSlot()).isEqualTo(5);
   }
 }

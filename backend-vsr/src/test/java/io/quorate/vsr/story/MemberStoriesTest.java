@@ -2,6 +2,8 @@
 
 package io.quorate.vsr.story;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.NodeId;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.MemberStories;
@@ -43,6 +45,31 @@ public final class MemberStoriesTest implements MemberStories {
     s.until(() -> Turns.viewOf(old) > view, SOON, "the new voters take over");
     s.crash(old);
     s.await(write);
+    s.check();
+  }
+
+  @Test // VRR §7.1: a change is over when the first view of the new voters has begun
+  void whoNeverHeardOfTheCommitWaitsForAQuorumOfTheOldVoters() {
+    Scenario s = group();
+    s.await(s.client(1).put(1, 10));
+    SimNode old = s.leader();
+    SimNode gone = s.follower(1);
+    SimNode stays = s.follower(2);
+    s.happens("replace " + gone.id() + " n4");
+    SimNode joins = s.cluster().node(NodeId.of("n4"));
+    long before = s.count("members.other voters proposed");
+    s.until(() -> s.count("members.other voters proposed") > before, SOON, "n4 is to vote");
+    List.of(gone, stays, joins).forEach(node -> s.cutOneWay(old, node));
+    long view = Turns.viewOf(old);
+    s.until(() -> Turns.viewOf(old) > view, SOON, "the primary alone knows of the commit");
+    s.crash(old);
+    s.crash(gone);
+    s.run(SOON);
+    assertThat(s.cluster().leader()).isNull();
+
+    s.restart(gone);
+    s.until(gone::isGone, SOON, "it has helped to finish the change");
+    s.await(s.client(2).put(1, 11));
     s.check();
   }
 }

@@ -192,10 +192,14 @@ public final class EntryLog {
    * Whether the log names members that could not be read since the start, and are not mended yet.
    */
   public boolean membersUnread() {
+    return membersUnreadThrough(last());
+  }
+
+  private boolean membersUnreadThrough(long end) {
     return !faulty().isEmpty()
         && faulty().all().stream()
-            .filter(FaultySlot::changesMembers)
-            .anyMatch(slot -> configurations.at(slot.slot()).slot() != slot.slot());
+            .filter(slot -> slot.changesMembers() && slot.slot() <= end)
+            .anyMatch(slot -> configurations.at(slot.slot()).slot() < slot.slot());
   }
 
   /** Notes damage; what memory still has is put back at once. What is no longer so is ignored. */
@@ -284,8 +288,20 @@ public final class EntryLog {
     timeFloorNanos = end.timeFloorNanos();
   }
 
+  /**
+   * Drops the entries that a snapshot covers. If one of them named the members and could not be
+   * read, the snapshot tells them. Rule: Take the members from what replaces their entry.
+   */
+  public void compactThrough(SnapshotRef snapshot) {
+    if (membersUnreadThrough(snapshot.slot())) {
+      configurations.rebase(snapshot.slot(), snapshot.configuration());
+    }
+    compactThrough(snapshot.base());
+  }
+
   /** Drops entries that a snapshot of this replica covers. */
   public void compactThrough(LogBase cut) {
+    Check.that(!membersUnreadThrough(cut.slot()), "cut at %s drops unread members", cut.slot());
     Check.that(cut.slot() <= commit, "cut at %s is not committed, %s is", cut.slot(), commit);
     Check.that(matches(cut.slot(), cut.epoch()), "cut at %s of epoch %s", cut.slot(), cut.epoch());
     tail.dropThrough(cut.slot());

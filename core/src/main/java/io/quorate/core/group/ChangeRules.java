@@ -41,9 +41,13 @@ public final class ChangeRules {
           + onTheWay.node()
           + SEE;
     }
-    Configuration then = settled(finished(begun(now, change)));
+    Configuration then = course(begun(now, change)).getLast();
     long votersBefore = now.voters().size();
     long votersNew = then.voters().stream().filter(node -> !now.isVoter(node)).count();
+    if (votersBefore == 1 && change instanceof MemberChange.Replace) {
+      return "the only voter is replaced by way of a group of two, which stops while one of both"
+          + " fails: say --force";
+    }
     if (votersNew >= votersBefore) {
       return "a group of "
           + votersBefore
@@ -158,10 +162,13 @@ public final class ChangeRules {
     };
   }
 
-  /** As if all who are joining had caught up. */
-  private static Configuration finished(Configuration now) {
-    Configuration next = next(now, node -> true);
-    return next == null ? now : next;
+  /** The members now and after each step that follows, if all who are joining catch up. */
+  public static List<Configuration> course(Configuration now) {
+    List<Configuration> course = new ArrayList<>();
+    for (Configuration step = now; step != null; step = next(course.getLast(), node -> true)) {
+      course.add(settled(step));
+    }
+    return course;
   }
 
   /**
@@ -187,14 +194,16 @@ public final class ChangeRules {
         outgoing.add(member.node());
       }
     }
-    boolean nobodyLeft = entering.isEmpty() && outgoing.containsAll(now.voters());
-    if (nobodyLeft || (entering.isEmpty() && outgoing.isEmpty())) {
+    boolean allGo = outgoing.containsAll(now.voters());
+    if (entering.isEmpty() && (allGo || outgoing.isEmpty())) {
       return null;
     }
+    // A step is led by a voter that stays. If none does, they go once the newcomers vote.
+    Part going = allGo ? Part.LEAVING : Part.OUTGOING;
     return now.map(member ->
         entering.contains(member.node())
             ? member.as(Part.ENTERING)
-            : outgoing.contains(member.node()) ? member.as(Part.OUTGOING) : member);
+            : outgoing.contains(member.node()) ? member.as(going) : member);
   }
 
   private static boolean isLastToStay(Configuration now, NodeId voter, List<NodeId> outgoing) {

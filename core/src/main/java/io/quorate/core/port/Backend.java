@@ -13,7 +13,7 @@ import java.util.List;
 /** One consensus protocol: makes its cores, and knows its messages as bytes. */
 public interface Backend {
 
-  /** Name in the configuration: {@code raft}, {@code vsr}, {@code s3}. */
+  /** Name in the configuration, such as {@code raft}. */
   String name();
 
   /**

@@ -76,6 +76,17 @@ class ConfigurationTest {
   }
 
   @Test
+  void theOnlyVoterGoesOnceItsSuccessorVotes() {
+    Configuration one = Configuration.ofVoters(List.of(N1));
+    MemberChange replace = new MemberChange.Replace(N1, N2, "b:1");
+    assertThat(ChangeRules.objection(one, replace, false, node -> true))
+        .contains("a group of two", "--force");
+    assertThat(ChangeRules.course(ChangeRules.begun(one, replace)))
+        .extracting(Configuration::voters)
+        .containsExactly(List.of(N1), List.of(N1, N2), List.of(N2));
+  }
+
+  @Test
   void aLearnerHasNoVote() {
     Configuration with = ChangeRules.begun(THREE, new MemberChange.Add(N4, "d:1", true));
 

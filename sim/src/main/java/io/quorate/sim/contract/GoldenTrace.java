@@ -162,7 +162,9 @@ public interface GoldenTrace {
         String where = line.peer() == null ? line.at() : line.at() + " -> " + line.peer();
         if (line.number() > told
             && line.kind() != TraceKind.DELIVER
-            && !what.isEmpty()
+            && line.kind() != TraceKind.IGNORED
+            && !("store".equals(line.peer()) && !what.contains("unclear"))
+            && !what.startsWith("notes without a sync")
             && known.add(where + what.replaceAll("\\d+", "#"))) {
           text.append(where).append(": ").append(what).append('\n');
         }

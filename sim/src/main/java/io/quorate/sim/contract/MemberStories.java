@@ -10,6 +10,7 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -141,6 +142,27 @@ public interface MemberStories {
     s.check();
   }
 
+  /**
+   * The machine that was replaced is switched off as soon as the leader says that it may be, and
+   * the leader dies before the others have heard so. Two of the three new voters are left.
+   */
+  @Test
+  default void theNewVotersNeedNoOldOne() {
+    Scenario s = group();
+    s.await(s.client(1).put(1, 10));
+    SimNode leader = s.leader();
+    SimNode gone = s.follower(1);
+    s.happens("replace " + gone.id() + " n4");
+    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has taken its place");
+
+    s.crash(leader);
+    s.crash(gone);
+
+    s.untilAnotherLeads(SOON, leader);
+    s.await(s.client(2).put(1, 11));
+    s.check();
+  }
+
   /** A leader that is to go lets another one lead, who finishes the change. */
   @Test
   default void aLeaderThatIsRemovedHandsOver() {
@@ -153,6 +175,24 @@ public interface MemberStories {
     s.await(write);
     s.check();
     assertThat(s.cluster().leader()).isNotSameAs(leader);
+  }
+
+  /** Nobody else could lead the change: so the newcomer votes first, and then takes over. */
+  @Test
+  default void theOnlyVoterIsReplaced() {
+    Scenario s = group();
+    s.await(s.client(1).put(1, 10));
+    SimNode leader = s.leader();
+    for (SimNode other : List.of(s.follower(1), s.follower(2))) {
+      s.happens("remove " + other.id());
+      s.until(() -> !isMember(s, other.id().value()), SOON, other.id() + " is removed");
+      s.await(s.client(1).put(1, 11));
+    }
+    s.happens("replace " + leader.id() + " n4");
+    s.until(() -> !isMember(s, leader.id().value()), SOON, "the only voter has gone");
+    assertThat(committed(s).voters()).containsExactly(NodeId.of("n4"));
+    s.await(s.client(1).put(1, 12));
+    s.check();
   }
 
   private static void join(Scenario s, String change, String name) {

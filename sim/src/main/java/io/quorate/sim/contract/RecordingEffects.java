@@ -3,6 +3,7 @@
 package io.quorate.sim.contract;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
@@ -71,6 +72,9 @@ public final class RecordingEffects implements Effects {
 
   /** Why reads are not served, by their numbers. */
   public final Map<Long, Refusal> rejectedReads = new LinkedHashMap<>();
+
+  /** Who was said to belong to the group. */
+  public final List<Configuration> members = new ArrayList<>();
 
   /** Roles taken. */
   public final List<RoleChange> roles = new ArrayList<>();
@@ -209,5 +213,10 @@ public final class RecordingEffects implements Effects {
     if (!itsOwn) {
       throw new AssertionError("a protocol of this kind has no use for " + effect);
     }
+  }
+
+  @Override
+  public void members(Configuration inForce) {
+    members.add(inForce);
   }
 }

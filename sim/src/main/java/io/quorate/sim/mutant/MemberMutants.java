@@ -51,4 +51,30 @@ public final class MemberMutants {
             "return ground.configurations().slot() <= ground.commit();",
             "return true;");
   }
+
+  /** A damaged configuration goes unread when a snapshot takes its place. */
+  public static SourceMutant snapshotNamesNobody() {
+    String log = "io.quorate.core.entries.EntryLog";
+    return SourceMutant.named(
+            "keep the old members (rule: Take the members from what replaces their entry)")
+        .replace(CORE, log, "membersUnreadThrough(snapshot.slot())", "false")
+        .replace(CORE, log, "!membersUnreadThrough(cut.slot())", "true");
+  }
+
+  /** All voters are to go in one step, which none of them can lead. */
+  public static SourceMutant allVotersGoAtOnce() {
+    return SourceMutant.named("let all voters go at once")
+        .replace(
+            CORE,
+            "io.quorate.core.group.ChangeRules",
+            "allGo ? Part.LEAVING : Part.OUTGOING",
+            "Part.OUTGOING");
+  }
+
+  /** A newcomer gets one snapshot after the other, and never its vote. */
+  public static SourceMutant cutBehindSentSnapshot() {
+    return SourceMutant.named(
+            "cut what a newcomer needs next (rule: Keep the log behind a snapshot that was sent)")
+        .replace(CORE, "io.quorate.core.transfer.CatchUp", "sent = slot;", "sent = NONE;");
+  }
 }

@@ -84,6 +84,12 @@ public final class RuleMutants {
                   off
                       + " || end < longest.base()"
                       + " || longest.viewAt(end) == change.log().lastView(),");
+      case HIGHEST_BALLOT ->
+          to.replace(
+              "backend-paxos",
+              "io.quorate.paxos.protocol.Proposer",
+              "one.in() >= other.in() ? one : other",
+              off + " || one.in() >= other.in() ? one : other");
       case SYNC ->
           to.replace(
               "core",

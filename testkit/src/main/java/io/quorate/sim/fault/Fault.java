@@ -2,7 +2,9 @@
 
 package io.quorate.sim.fault;
 
+import io.quorate.sim.cluster.SimPlugin;
 import java.util.Locale;
+import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,8 @@ public record Fault(
     long forNanos,
     @Nullable Trigger when,
     String protocol) {
-  private static final Set<String> PROTOCOLS = Set.of("raft", "vsr", "paxos", "s3");
+  /** A script may name these also where they are not on the class path. */
+  private static final Set<String> SHIPPED = Set.of("raft", "vsr", "paxos", "s3");
 
   /** A fault that begins at its time, whatever the protocol. */
   public Fault(
@@ -108,7 +111,16 @@ public record Fault(
 
   private static String protocol(String word) {
     String lower = word.toLowerCase(Locale.ROOT);
-    return PROTOCOLS.contains(lower) ? lower : "";
+    return SHIPPED.contains(lower) || isInstalled(lower) ? lower : "";
+  }
+
+  private static boolean isInstalled(String backend) {
+    for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class, Fault.class.getClassLoader())) {
+      if (plugin.backend().name().equals(backend)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Fault only(String backend) {
@@ -136,7 +148,7 @@ public record Fault(
         duration = Times.nanos(words[++i]);
       } else if (words[i].equalsIgnoreCase("by") && i + 1 < words.length) {
         i++;
-        amount = kind.takesTime() ? Times.nanos(words[i]) : Long.parseLong(words[i]);
+        amount = kind.takesTime() ? Times.nanos(words[i]) : number(words[i], line);
       } else if (place.equals("-")) {
         place = place(kind, words[i]);
       } else if (other.equals("-")) {
@@ -145,7 +157,20 @@ public record Fault(
         throw new IllegalArgumentException("\"" + words[i] + "\" is one word too many: " + line);
       }
     }
+    if (kind == FaultKind.WRITE && !place.matches("[1-9][0-9]{0,8}")) {
+      throw new IllegalArgumentException(
+          "\"" + line + "\" must name a number from 1 to 999999999, as in: at 2s write 7");
+    }
     return new Fault(kind, atNanos, place, other, amount, duration, when, "");
+  }
+
+  private static long number(String word, String line) {
+    try {
+      return Long.parseLong(word);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "\"" + word + "\" in \"" + line + "\" must be a whole number", e);
+    }
   }
 
   /** Replicas and clients have names in lower case; other words are as their owners have them. */

@@ -25,12 +25,19 @@ public final class FaultInjector {
   private final MemberOperator operator;
   private final SimCluster cluster;
   private final Triggers triggers;
+  private final ScriptCalls calls;
   private Strike striking = new Strike("");
   private boolean stopped;
   private long injected;
 
   /** An injector for one run. */
   public FaultInjector(World world, SimCluster cluster) {
+    this(world, cluster, ScriptCalls.NONE);
+  }
+
+  /** An injector for one run whose script may also write and read. */
+  public FaultInjector(World world, SimCluster cluster, ScriptCalls calls) {
+    this.calls = calls;
     this.world = world;
     this.cluster = cluster;
     this.operator = new MemberOperator(world, cluster);
@@ -123,6 +130,9 @@ public final class FaultInjector {
       case STEP_CLOCK -> each(fault.place(), node -> node.clock().step(fault.amount()));
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
       case RESET -> each(fault.place(), node -> breakConnections(fault, node));
+      case WRITE -> calls.write(Long.parseLong(fault.place()));
+      case READ -> calls.read();
+      case STORE_LOSE_ANSWER -> bucket(fault).faults().loseNextAnswer();
       case HEAL -> cluster.heal();
       case STORE_OUTAGE,
           STORE_CUT,

@@ -128,7 +128,13 @@ public enum FaultKind {
   /** Loses the next message from one replica to another, or the {@code amount}-th from then on. */
   DROP("drop", "message"),
   /** The same message arrives so much later, and others may overtake it. */
-  DELAY("delay", "message");
+  DELAY("delay", "message"),
+  /** The store creates the next object that it is asked for, and its answer is lost. */
+  STORE_LOSE_ANSWER("store-lose-answer", "message"),
+  /** No harm: the script's own client writes the number that stands for the place. */
+  WRITE("write", "call"),
+  /** The same client reads what was written last. */
+  READ("read", "call");
 
   private final String word;
   private final String family;
@@ -151,8 +157,8 @@ public enum FaultKind {
   /** How many places it is done to, or between. */
   public int places() {
     return switch (this) {
-      case LOSE, HEAL, CHANGE_MEMBERS -> 0;
-      case STORE_OUTAGE, STORE_FULL -> 0;
+      case LOSE, HEAL, CHANGE_MEMBERS, READ -> 0;
+      case STORE_OUTAGE, STORE_FULL, STORE_LOSE_ANSWER -> 0;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> 0;
       case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY -> 2;
       default -> 1;
@@ -161,7 +167,7 @@ public enum FaultKind {
 
   /** Whether its places are replicas or clients, rather than words of its own. */
   public boolean isOfReplicas() {
-    return this != DROP_KIND && this != STORE_SLOW && this != STORE_HOLD;
+    return this != DROP_KIND && this != STORE_SLOW && this != STORE_HOLD && this != WRITE;
   }
 
   /** Whether only a group can suffer it that has its log in an object store. */

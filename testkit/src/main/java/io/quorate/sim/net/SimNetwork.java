@@ -76,6 +76,12 @@ public final class SimNetwork {
     return link;
   }
 
+  /** Whether nothing passes in this direction. */
+  public boolean isCut(String from, String to) {
+    Link link = links.get(from + ">" + to);
+    return link != null && link.isCut();
+  }
+
   /** Ends all faults on all links, now and for links not used yet. */
   public void heal() {
     links.values().forEach(Link::heal);

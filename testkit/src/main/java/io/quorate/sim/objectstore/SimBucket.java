@@ -165,7 +165,7 @@ public final class SimBucket {
 
   private Object executed(SimRequest sent, ObjectResult result) {
     Shown shown = new Shown(sent, " -> ", result);
-    return sent.answerIsLost()
+    return sent.answerIsLost() || sent.answered()
         ? new Object() {
           @Override
           public String toString() {
@@ -184,10 +184,7 @@ public final class SimBucket {
   void answer(SimRequest sent, ObjectResult result) {
     settle(sent);
     if (sent.takeAnswer()) {
-      if (!sent.executed() || result instanceof ObjectResult.Unclear) {
-        world.tell(
-            TraceKind.STORE, sent.node().value(), "store", new Shown(sent, " -> ", result), 0);
-      }
+      world.tell(TraceKind.STORE, sent.node().value(), "store", new Shown(sent, " -> ", result), 0);
       sent.tell(result);
     }
   }

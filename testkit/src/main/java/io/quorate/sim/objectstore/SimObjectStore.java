@@ -105,6 +105,8 @@ public final class SimObjectStore implements ObjectStore {
     }
     if (!faults.reaches(node)) {
       lost(sent, down);
+    } else if (faults.losesAnswer(sent)) {
+      executeAfter(up, sent);
     } else if (!faults.admits(world.now())) {
       world.coverage().hit("store.503");
       answerAfter(down, sent, new ObjectResult.Throttled());

@@ -3,6 +3,7 @@
 package io.quorate.sim.objectstore;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.protocol.ObjectRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -29,6 +30,7 @@ public final class StoreFaults {
   private final TreeMap<NodeId, Integer> cut = new TreeMap<>();
   private final List<Slow> slow = new ArrayList<>();
   private final List<String> denied = new ArrayList<>();
+  private int answersToLose;
   private int outages;
   private int fillings;
   private double errorRate;
@@ -130,11 +132,25 @@ public final class StoreFaults {
     tokens = 0;
   }
 
+  /** The next object is created, and its sender does not hear of it. */
+  public void loseNextAnswer() {
+    answersToLose++;
+  }
+
+  boolean losesAnswer(SimRequest sent) {
+    if (answersToLose == 0 || !(sent.request() instanceof ObjectRequest.Create)) {
+      return false;
+    }
+    answersToLose--;
+    return true;
+  }
+
   /** Ends everything. */
   void heal() {
     cut.clear();
     slow.clear();
     denied.clear();
+    answersToLose = 0;
     outages = 0;
     fillings = 0;
     errorRate = 0;

@@ -218,6 +218,8 @@ public final class CoreObserver {
     if (trace instanceof Trace.Noted noted) {
       world.coverage().hit("note." + noted.rule());
       world.tell(TraceKind.NOTE, node.value(), null, trace, 0);
+    } else {
+      world.tell(TraceKind.IGNORED, node.value(), null, trace, 0);
     }
   }
 

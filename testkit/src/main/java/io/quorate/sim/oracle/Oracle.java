@@ -424,7 +424,9 @@ public final class Oracle {
           long first = write.append().getFirst().slot();
           parts.add("append " + first + ".." + write.append().getLast().slot());
         }
-        return String.join("; ", parts);
+        return write.isNote()
+            ? "notes without a sync: committed through " + write.committed()
+            : String.join("; ", parts);
       }
     };
   }

@@ -37,7 +37,8 @@ public enum Rule {
       "Promise only what is durable",
       "replicas acknowledge entries before their disks have them",
       "raft",
-      "vsr"),
+      "vsr",
+      "paxos"),
   /** What fences off an old leader. */
   SEAL(
       "seal",
@@ -56,7 +57,13 @@ public enum Rule {
       "no-gaps",
       "Acknowledge without gaps",
       "each request that ends is a commit, though one before it may still fail",
-      "s3");
+      "s3"),
+  /** Paxos Made Simple, P2c. */
+  HIGHEST_BALLOT(
+      "highest-ballot",
+      "Propose what was accepted last",
+      "a new leader proposes the first value that it finds, whatever ballot it is of",
+      "paxos");
 
   private static @Nullable Rule off;
 

@@ -4,7 +4,6 @@ package io.quorate.sim.scenario;
 
 import io.quorate.api.SessionOptions;
 import io.quorate.api.effect.EffectOptions;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
@@ -55,13 +54,6 @@ import org.jspecify.annotations.Nullable;
 public final class Scenario {
   private static final @Nullable String TRACE_FILE = System.getProperty("quorate.story.trace");
   private static final Duration BOUND = Duration.ofSeconds(30);
-  private static final ClientOptions PATIENT =
-      new ClientOptions(
-          Duration.ofSeconds(60),
-          Duration.ofMillis(500),
-          Duration.ofMillis(5),
-          Duration.ofMillis(100),
-          1024);
 
   private final World world;
   private final SimCluster cluster;
@@ -84,7 +76,7 @@ public final class Scenario {
     if (effects != null) {
       receiver().begin(effects);
     }
-    injector = new FaultInjector(world, cluster);
+    injector = new FaultInjector(world, cluster, workload);
     cluster.start();
   }
 
@@ -206,7 +198,9 @@ public final class Scenario {
   public KvClient client(int number, SessionOptions session) {
     return clients.computeIfAbsent(
         number,
-        n -> new KvClient(world, n, cluster.client("c" + n, PATIENT), workload.ledger(), session));
+        n ->
+            new KvClient(
+                world, n, cluster.client("c" + n, KvClient.PATIENT), workload.ledger(), session));
   }
 
   // What happens.

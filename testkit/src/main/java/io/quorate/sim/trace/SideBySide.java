@@ -102,7 +102,8 @@ public final class SideBySide {
   private static boolean isStory(TraceKind kind) {
     return switch (kind) {
       case FAULT, LIFE, ROLE, NOTE, VIOLATION -> true;
-      case SEND, DELIVER, DROP, PERSIST, COMMIT, SNAPSHOT, CALL, REPLY, STORE, EFFECT -> false;
+      case SEND, DELIVER, DROP, PERSIST, COMMIT, SNAPSHOT, CALL, REPLY, STORE, EFFECT, IGNORED ->
+          false;
     };
   }
 

@@ -33,7 +33,9 @@ public enum TraceKind {
   /** A request to the object store was sent, executed or answered. */
   STORE("store"),
   /** An effect was attempted, or reached its receiver. */
-  EFFECT("effect");
+  EFFECT("effect"),
+  /** A message arrived and changed nothing; the core says why. */
+  IGNORED("ignore");
 
   private final String word;
 

@@ -24,7 +24,8 @@ public record TraceLine(
     StringBuilder line = new StringBuilder(120);
     line.append(time(nanos)).append("  ").append(at);
     if (peer != null) {
-      line.append(kind == TraceKind.DELIVER ? " <- " : " -> ").append(peer);
+      boolean arrives = kind == TraceKind.DELIVER || peer.equals("store");
+      line.append(arrives ? " <- " : " -> ").append(peer);
     }
     while (line.length() < 26) {
       line.append(' ');

@@ -4,6 +4,7 @@ package io.quorate.sim.trace;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -79,5 +80,15 @@ public final class TraceLog {
   /** All lines if they were captured, else the newest ones. */
   public List<TraceLine> lines() {
     return all != null ? new ArrayList<>(all) : new ArrayList<>(recent);
+  }
+
+  /** So many of the newest lines, as far as they are kept, the oldest first. */
+  public List<TraceLine> newest(long most) {
+    List<TraceLine> lines = new ArrayList<>();
+    for (var back = recent.descendingIterator(); back.hasNext() && lines.size() < most; ) {
+      lines.add(back.next());
+    }
+    Collections.reverse(lines);
+    return lines;
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.core.client.ClientOptions;
 import io.quorate.sim.workload.KvCommand.Op;
 import io.quorate.sim.workload.Operation.Verdict;
 import io.quorate.sim.world.World;
@@ -21,6 +22,15 @@ import org.jspecify.annotations.Nullable;
  * other client, so every answer is checked.
  */
 public final class KvClient {
+  /** Outwaits the faults of a story. */
+  public static final ClientOptions PATIENT =
+      new ClientOptions(
+          Duration.ofSeconds(60),
+          Duration.ofMillis(500),
+          Duration.ofMillis(5),
+          Duration.ofMillis(100),
+          1024);
+
   private final World world;
   private final int number;
   private final Ledger ledger;

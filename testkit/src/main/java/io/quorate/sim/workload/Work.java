@@ -6,13 +6,14 @@ import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.fault.ScriptCalls;
 import io.quorate.sim.world.World;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the replicas of a run replicate, what its clients do, and whether their answers are right.
  */
-public interface Work {
+public interface Work extends ScriptCalls {
 
   /** Makes the work of one run. */
   interface Maker {

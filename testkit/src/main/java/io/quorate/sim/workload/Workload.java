@@ -3,6 +3,7 @@
 package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.LogClient;
@@ -15,10 +16,14 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of a run, the operator, and what they learnt. */
 public final class Workload implements Work {
+  /** The script's own client has a key that the others leave alone. */
+  private static final int SCRIPT_KEY = 99;
+
   private final World world;
   private final WorkloadOptions options;
   private final List<SimClient> clients = new ArrayList<>();
@@ -27,6 +32,7 @@ public final class Workload implements Work {
   private @Nullable Ledger ledger;
   private @Nullable Neighbours neighbours;
   private @Nullable Errands errands;
+  private @Nullable KvClient scriptClient;
   private final boolean audit;
   private boolean stopped;
 
@@ -103,6 +109,27 @@ public final class Workload implements Work {
   public int inFlight() {
     int beside = neighbours == null ? 0 : neighbours.inFlight();
     return beside + clients.stream().mapToInt(SimClient::inFlight).sum();
+  }
+
+  @Override
+  public void write(long value) {
+    scriptClient().put(SCRIPT_KEY, value);
+  }
+
+  @Override
+  public void read() {
+    scriptClient().get(SCRIPT_KEY);
+  }
+
+  /** Made at its first call, so that a story is the same up to there with and without it. */
+  private KvClient scriptClient() {
+    KvClient client = scriptClient;
+    if (client == null) {
+      LogClient log = Objects.requireNonNull(cluster).client("c0", KvClient.PATIENT);
+      client = new KvClient(world, 0, log, ledger(), SessionOptions.DEFAULT);
+      scriptClient = client;
+    }
+    return client;
   }
 
   /** What clients asked and were told. */

@@ -7,7 +7,6 @@ import io.quorate.core.check.Check;
 import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
-import io.quorate.core.group.GroupView;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
@@ -45,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PaxosLog {
   private final EntryLog entries;
+  private final Deciders deciders;
   private final int aheadBytesMax;
 
   /** By the last slot of each: ballots descend where slots ascend. */
@@ -71,6 +71,7 @@ public final class PaxosLog {
    */
   public PaxosLog(Configuration seat, long windowBytesMax, int aheadBytesMax) {
     this.entries = new EntryLog(seat, windowBytesMax);
+    this.deciders = new Deciders(entries);
     this.aheadBytesMax = aheadBytesMax;
   }
 
@@ -198,26 +199,9 @@ public final class PaxosLog {
     return entries.configurations();
   }
 
-  /** Those that may decide a slot from now on, the latest first: one, unless members change. */
-  public List<Configuration> deciding() {
-    List<Configuration> deciding = new ArrayList<>(1);
-    GroupView view = configurations().at(Long.MAX_VALUE);
-    for (; view.slot() > commit(); view = configurations().at(view.slot() - 1)) {
-      deciding.add(view.configuration());
-    }
-    deciding.add(view.configuration());
-    return deciding;
-  }
-
-  /** That of them with most members: nobody who may be needed is missing. */
-  public Configuration widest() {
-    Configuration widest = configurations().current();
-    if (configurations().slot() > commit()) {
-      for (Configuration each : deciding()) {
-        widest = each.members().size() > widest.members().size() ? each : widest;
-      }
-    }
-    return widest;
+  /** Who decides its slots. */
+  public Deciders deciders() {
+    return deciders;
   }
 
   /** Whether the log, or its base, has the entry of this slot that was sealed in this ballot. */
@@ -420,7 +404,7 @@ public final class PaxosLog {
    * <p>Rule: Fill gaps with no-ops.
    *
    * @param found what was accepted for it in the latest ballot; null if nothing was. If it does not
-   *     link to what stands before, nobody can have applied it, and its content is sealed anew
+   *     link to what stands before, nobody can have applied it, and its commands are sealed anew
    * @return false if it is not known whether it links
    */
   public boolean propose(long slot, @Nullable Entry found, Now now, Effects out) {
@@ -436,7 +420,8 @@ public final class PaxosLog {
       startTruncation(slot, now, out);
       entries.endAt(end);
     }
-    if (found == null) {
+    // A change of members was meant for those of the log that it named.
+    if (found == null || found.kind() == EntryKind.CONFIGURATION) {
       appendControl(EntryKind.TAKEOVER, new byte[0], now);
     } else {
       append(
@@ -529,7 +514,7 @@ public final class PaxosLog {
 
   /** Drops entries that a snapshot of this replica covers. */
   public void compactThrough(SnapshotRef cut) {
-    entries.compactThrough(cut.base());
+    entries.compactThrough(cut);
     snapshot = cut;
   }
 

@@ -279,12 +279,18 @@ public final class Elections {
     boolean yields = covered && (isLonger(question) || from.compareTo(state.self()) < 0);
     // An older question of its own may have no chance, for want of connections.
     boolean insists = asks && !yields && now.monotonicNanos() - askedNanos < heartbeatNanos;
-    boolean granted =
-        question.term() >= log.term()
-            && state.headCertain()
-            && !state.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())
-            && covered
-            && !insists;
+    String refusal = logAgainst(question.lastSlot(), question.lastTerm());
+    if (question.term() < log.term()) {
+      refusal = "its term is over";
+    } else if (state.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())) {
+      refusal = "a leader was heard just now";
+    } else if (refusal == null && insists) {
+      refusal = "the voter asks, too, and comes first by name";
+    }
+    boolean granted = refusal == null;
+    if (!granted) {
+      out.trace(new Trace.Noted("raft §9.6 no vote", from + " would get none: " + refusal));
+    }
     out.send(new Outgoing(from, new PreVoteReply(log.term(), question.term() + 1, granted)));
     if (insists) {
       out.send(new Outgoing(from, question())); // it may have heard the leader when it was asked
@@ -292,6 +298,19 @@ public final class Elections {
       follow(null, from + " asks for votes, too", now, out);
       restartTimer(now);
     }
+  }
+
+  /** What the logs say against a vote for somebody whose log ends so; null if nothing (§5.4.1). */
+  private @Nullable String logAgainst(long lastSlot, long lastTerm) {
+    if (!state.headCertain()) {
+      return "the voter may have lost the end of its own log";
+    }
+    if (log.isCoveredBy(lastSlot, lastTerm)) {
+      return null;
+    }
+    return lastTerm < log.lastTerm()
+        ? "its log ends in term " + lastTerm + ", the voter's in term " + log.lastTerm()
+        : "its log ends at slot " + lastSlot + ", the voter's at slot " + log.lastSlot();
   }
 
   private boolean isLonger(PreVote question) {
@@ -327,14 +346,18 @@ public final class Elections {
   public void onRequestVote(NodeId from, RequestVote question, Now now, Effects out) {
     Check.that(question.term() == log.term(), "vote for %s in %s", question.term(), log.term());
     NodeId given = log.votedFor();
-    boolean granted =
-        (given == null || given.equals(from))
-            && state.headCertain()
-            && state.leader() == null
-            && log.isCoveredBy(question.lastSlot(), question.lastTerm());
+    String refusal = logAgainst(question.lastSlot(), question.lastTerm());
+    if (given != null && !given.equals(from)) {
+      refusal = "the vote of this term went to " + given;
+    } else if (state.leader() != null) {
+      refusal = "this term has a leader";
+    }
+    boolean granted = refusal == null;
     if (granted) {
       log.vote(from);
       restartTimer(now);
+    } else {
+      out.trace(new Trace.Noted("raft §5.2 no vote", from + " gets none: " + refusal));
     }
     log.release(new Outgoing(from, new VoteReply(log.term(), granted)));
   }

@@ -296,6 +296,11 @@ public final class RaftLog {
     entries.compactThrough(cut);
   }
 
+  /** Drops all entries that this snapshot covers, also those that could not be read. */
+  public void compactThrough(SnapshotRef cut) {
+    entries.compactThrough(cut);
+  }
+
   /**
    * Lets the log begin behind a complete snapshot from elsewhere; keeps entries after it if the log
    * has the snapshot's last entry, else forgets all (§7).

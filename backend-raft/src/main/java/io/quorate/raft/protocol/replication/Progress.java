@@ -5,6 +5,7 @@ package io.quorate.raft.protocol.replication;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.lead.InFlight;
+import io.quorate.core.transfer.CatchUp;
 import io.quorate.core.transfer.SnapshotTransfer;
 import io.quorate.raft.RaftConfig;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class Progress {
   }
 
   private final NodeId node;
+  private final CatchUp catchUp = new CatchUp();
   private final InFlight inFlight;
   private Mode mode = Mode.PROBE;
   private long match;
@@ -162,6 +164,15 @@ public final class Progress {
     loadId = 0;
     inFlight.clear();
     transfer = begun;
+    catchUp.begin(begun.snapshot().slot());
+  }
+
+  /** Last slot that may be cut, behind a snapshot of slot {@code newest}, for its sake. */
+  long pinned(long newest, boolean diskFull) {
+    if (transfer != null) {
+      return transfer.snapshot().slot();
+    }
+    return diskFull ? Long.MAX_VALUE : catchUp.pinned(match, newest);
   }
 
   /** It lost entries that it had acknowledged. */

@@ -393,13 +393,12 @@ public final class Replicator {
     return have;
   }
 
-  /** Last slot that may be cut while snapshots are on their way to live followers. */
-  public long pinnedBySnapshots(long nanos, Now now) {
+  /** Last slot that may be cut while live followers get snapshots, or catch up behind them. */
+  public long pinnedBySnapshots(long newest, boolean diskFull, long nanos, Now now) {
     long pinned = Long.MAX_VALUE;
     for (Progress follower : followers) {
-      SnapshotTransfer transfer = follower.transfer();
-      if (transfer != null && now.monotonicNanos() - follower.contactNanos() < nanos) {
-        pinned = Math.min(pinned, transfer.snapshot().slot());
+      if (now.monotonicNanos() - follower.contactNanos() < nanos) {
+        pinned = Math.min(pinned, follower.pinned(newest, diskFull));
       }
     }
     return pinned;

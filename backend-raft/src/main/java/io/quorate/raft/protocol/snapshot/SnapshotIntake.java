@@ -88,7 +88,7 @@ public final class SnapshotIntake {
         log.beginBehind(snapshot);
       }
       if (snapshot.slot() > log.base().slot()) {
-        log.compactThrough(snapshot.base()); // nothing up to it is needed any more
+        log.compactThrough(snapshot); // nothing up to it is needed any more
       }
       if (sender != null) {
         log.release(new Outgoing(sender, new AppendOk(log.term(), snapshot.slot(), 0)));

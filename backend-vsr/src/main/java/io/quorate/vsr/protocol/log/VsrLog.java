@@ -134,6 +134,11 @@ public final class VsrLog {
     return elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here;
   }
 
+  /** Whether a damaged op names members that this replica has not read. */
+  public boolean membersUnread() {
+    return entries.membersUnread();
+  }
+
   /** Another replica knows a later change of the members, which is committed. */
   public void learnMembers(GroupView later) {
     told = later;
@@ -379,6 +384,11 @@ public final class VsrLog {
 
   /** Drops entries that a snapshot of this replica covers. */
   public void compactThrough(LogBase cut) {
+    entries.compactThrough(cut);
+  }
+
+  /** Drops all entries that this snapshot covers, also those that could not be read. */
+  public void compactThrough(SnapshotRef cut) {
     entries.compactThrough(cut);
   }
 

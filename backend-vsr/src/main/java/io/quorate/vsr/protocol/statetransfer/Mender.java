@@ -106,7 +106,7 @@ public final class Mender {
         && snapshot.slot() > log.base().slot()
         && snapshot.slot() <= log.commit()
         && log.faulty().firstFrom(0) <= snapshot.slot()) {
-      log.compactThrough(snapshot.base());
+      log.compactThrough(snapshot);
     }
   }
 

@@ -10,13 +10,16 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.transfer.CatchUp;
 import io.quorate.core.transfer.SnapshotTransfer;
 import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /** Snapshots that a primary sends to backups whose next op is no longer in its log (VRR §5.2). */
 public final class SnapshotSupplier {
@@ -25,6 +28,7 @@ public final class SnapshotSupplier {
   private final long patienceNanos;
   private final TreeMap<NodeId, SnapshotTransfer> transfers = new TreeMap<>();
   private final TreeMap<NodeId, Long> lacking = new TreeMap<>();
+  private final TreeMap<NodeId, CatchUp> catchUps = new TreeMap<>();
 
   /**
    * Nothing is being sent.
@@ -59,6 +63,7 @@ public final class SnapshotSupplier {
               "vsr §5.2 state transfer", to + " needs op " + fromOp + ", is sent " + snapshot));
       transfers.put(to, new SnapshotTransfer(to, snapshot, chunkBytes, now, out));
       lacking.put(to, fromOp);
+      catchUps.computeIfAbsent(to, node -> new CatchUp()).begin(snapshot.slot());
     }
   }
 
@@ -113,11 +118,21 @@ public final class SnapshotSupplier {
     }
   }
 
-  /** Last op up to which the log may be cut while snapshots are on their way. */
-  public long pinned() {
+  /**
+   * Last op up to which the log may be cut while backups get snapshots, or catch up behind them.
+   *
+   * @param match last op that a backup has acknowledged
+   */
+  public long pinned(ToLongFunction<NodeId> match, boolean diskFull) {
     long pinned = Long.MAX_VALUE;
     for (SnapshotTransfer transfer : transfers.values()) {
       pinned = Math.min(pinned, transfer.snapshot().slot());
+    }
+    for (Map.Entry<NodeId, CatchUp> each : catchUps.entrySet()) {
+      if (!diskFull && !transfers.containsKey(each.getKey())) {
+        long has = match.applyAsLong(each.getKey());
+        pinned = Math.min(pinned, each.getValue().pinned(has, log.checkpoint()));
+      }
     }
     return pinned;
   }

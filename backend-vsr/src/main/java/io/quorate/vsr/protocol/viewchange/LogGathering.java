@@ -173,6 +173,7 @@ final class LogGathering {
         && !gaveUp
         && log.target() == null
         && log.settled()
+        && !log.membersUnread() // Rule: Know the members before the view begins.
         && log.faulty().firstFrom(commit + 1) == Long.MAX_VALUE;
   }
 

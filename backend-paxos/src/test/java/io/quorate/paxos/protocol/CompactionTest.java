@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import static io.quorate.paxos.protocol.Fixture.N2;
+import static io.quorate.paxos.protocol.Fixture.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
+import io.quorate.paxos.message.PaxosMessage.Fetch;
+import org.junit.jupiter.api.Test;
+
+/** What a leader keeps of its log for an acceptor that needs a snapshot. */
+public final class CompactionTest {
+  private final Fixture leader = Fixture.ofThree().lead();
+
+  /** Decides one more slot without n3, and takes a snapshot of it; returns the slot. */
+  private long snapshot() {
+    long slot = leader.propose("x").persist().status().lastSlot();
+    Entry last = leader.entry(slot);
+    SnapshotRef saved =
+        new SnapshotRef(
+            "s" + slot,
+            slot,
+            last.epoch(),
+            last.hash(),
+            last.lastIndex(),
+            last.timeFloorNanos(),
+            new byte[0],
+            4,
+            new byte[32]);
+    leader.accepted(N2, slot).step(new Event.Applied(slot));
+    leader.step(new Event.SnapshotSaved(saved)).persist();
+    return slot;
+  }
+
+  private long sendSnapshot() {
+    snapshot();
+    long slot = snapshot();
+    leader.receive(N3, new Fetch(leader.status().epoch(), 1, slot));
+    assertThat(leader.out().chunkReads).hasSize(1);
+    return slot;
+  }
+
+  @Test
+  public void theLogBehindASentSnapshotIsKept() {
+    long sent = sendSnapshot();
+    snapshot();
+    for (long has = sent; has < sent + 3; has++) {
+      leader.accepted(N3, has);
+      snapshot();
+      assertThat(leader.status().firstSlot()).as("what n3 needs next").isEqualTo(has + 1);
+    }
+  }
+
+  @Test
+  void nothingIsKeptForWhoDiedDuringItsTransfer() {
+    long last = sendSnapshot();
+    for (int beat = 0; beat < 200; beat++) {
+      leader.tick().accepted(N2, last).persist();
+    }
+    for (int i = 0; i < 3; i++) {
+      last = snapshot();
+    }
+    assertThat(leader.status().role()).isEqualTo(Role.LEADER);
+    assertThat(leader.status().firstSlot()).isEqualTo(last);
+  }
+}

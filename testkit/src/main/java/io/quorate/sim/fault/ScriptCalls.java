@@ -1,0 +1,19 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+/** Makes the calls that a script asks for by {@code write} and {@code read}. */
+public interface ScriptCalls {
+  /** For state machines that know nothing of these calls. */
+  ScriptCalls NONE = new ScriptCalls() {};
+
+  /** Writes a number, now. */
+  default void write(long value) {
+    throw new IllegalArgumentException("\"write\" needs the simulator's own state machine");
+  }
+
+  /** Reads the number that was written last, linearizably. */
+  default void read() {
+    throw new IllegalArgumentException("\"read\" needs the simulator's own state machine");
+  }
+}
