@@ -94,6 +94,31 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- The last module says what a whole build leaves out. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>profiles</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <echo level="info">The lab and its browser tests are a profile: mvn -Plab,browser verify (needs Chromium).</echo>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <!-- The S3 adapter on Ceph's RADOS gateway, which is installed by apt and run on loopback. Fails,
          and says why, where that cannot be had. -->

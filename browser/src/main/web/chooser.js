@@ -60,8 +60,7 @@ export function advice(all, {load, machines, budget}) {
 
 const round = value => (value >= 100 ? Math.round(value).toLocaleString('en') : String(Number(value.toPrecision(2))));
 
-export async function chooser(box) {
-  const prices = await (await fetch('prices-standard.json')).json();
+export function chooser(box, prices) {
   const table = box.querySelector('table');
   const rows = [
     ['latency of a command', each => `${round(each.latency)} ms`],

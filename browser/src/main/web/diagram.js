@@ -71,16 +71,22 @@ export class Diagram {
     }
   }
 
+  /** Not in each frame: whoever asks for a size makes the browser lay out the page. */
+  measure() {
+    this.scale = devicePixelRatio || 1;
+    this.width = this.canvas.clientWidth;
+    this.height = this.canvas.clientHeight;
+    this.canvas.width = Math.round(this.width * this.scale);
+    this.canvas.height = Math.round(this.height * this.scale);
+    this.canvas.getContext('2d', {alpha: false}).font = '12px system-ui, sans-serif';
+  }
+
   draw(nowMs, spanMs, colours) {
-    const scale = devicePixelRatio || 1;
-    const width = this.canvas.clientWidth;
-    const height = this.canvas.clientHeight;
-    if (this.canvas.width !== Math.round(width * scale)) this.canvas.width = Math.round(width * scale);
-    if (this.canvas.height !== Math.round(height * scale)) this.canvas.height = Math.round(height * scale);
+    const {scale, width, height} = this;
     const g = this.canvas.getContext('2d');
     g.setTransform(scale, 0, 0, scale, 0, 0);
-    g.clearRect(0, 0, width, height);
-    g.font = '12px system-ui, sans-serif';
+    g.fillStyle = colours.card;
+    g.fillRect(0, 0, width, height);
     g.textAlign = 'center';
     const from = nowMs - spanMs;
     this.msPerPixel = spanMs / (height - 16 - TOP);
@@ -97,7 +103,7 @@ export class Diagram {
     }
     const busy = spanMs > 250;
     const messages = this.run.messages;
-    for (let i = place(messages, nowMs); i >= 0 && messages[i].ms > from - 60; i--) {
+    for (let i = place(messages, nowMs); i >= 0 && messages[i].ms > from - this.run.longestMs - spanMs / 25; i--) {
       if (!(busy && messages[i].look === 'sign')) this.message(g, messages[i], nowMs, x, y, spanMs);
     }
     const events = this.run.events;
@@ -119,7 +125,7 @@ export class Diagram {
   }
 
   life(g, name, x, from, nowMs, y) {
-    const states = this.run.states[name];
+    const states = this.run.parts[name];
     let end = nowMs;
     for (let i = place(states, nowMs); i >= 0 && end > from; i--) {
       const state = states[i];
@@ -139,14 +145,18 @@ export class Diagram {
     const missing = message.endMs === null;
     const done = Math.min(1, (nowMs - message.ms) / Math.max(end - message.ms, 1e-6));
     const reach = missing ? done * .55 : done;
-    const x1 = x(message.from);
-    const y1 = y(message.ms);
+    let x1 = x(message.from);
+    let y1 = y(message.ms);
     const x2 = x1 + (x(message.to) - x1) * reach;
     const y2 = y1 + (y(end) - y1) * done;
     if (y2 < TOP) return;
+    if (y1 < TOP) { // it left before what is shown
+      x1 += (x2 - x1) * (TOP - y1) / (y2 - y1);
+      y1 = TOP;
+    }
     const colour = message.look === 'sign' ? this.colours.soft : message.look === 'vote' ? this.colours.bad : this.colours.main;
     g.globalAlpha = message.look === 'sign' ? .55 : 1;
-    this.line(g, x1, Math.max(TOP, y1), x2, y2, colour, message.look === 'sign' ? 1 : 2, message.look === 'vote' ? [6, 3] : []);
+    this.line(g, x1, y1, x2, y2, colour, message.look === 'sign' ? 1 : 2, message.look === 'vote' ? [6, 3] : []);
     g.fillStyle = colour;
     if (missing && done === 1) {
       g.fillText('✕', x2, y2 + 4);
@@ -171,18 +181,18 @@ export class Diagram {
     const down = y(event.ms);
     const {text, card, main, bad} = this.colours;
     if (event.kind === 'FAULT') {
-      this.line(g, 0, down, this.canvas.clientWidth, down, bad, 1, [4, 3]);
+      this.line(g, 0, down, this.width, down, bad, 1, [4, 3]);
       const what = event.what.replace(/^at \S+ /, '').replace(/^(raft|vsr|paxos|s3) /, '');
       g.fillStyle = card;
-      g.fillRect(this.canvas.clientWidth - g.measureText(what).width - 6, down - 17, 999, 15);
+      g.fillRect(this.width - g.measureText(what).width - 6, down - 17, 999, 15);
       g.fillStyle = bad;
       g.textAlign = 'right';
-      g.fillText(what, this.canvas.clientWidth - 2, down - 5);
+      g.fillText(what, this.width - 2, down - 5);
       g.textAlign = 'center';
       return;
     }
     if (at === null || spanMs > 1200) return;
-    if (event.kind === 'disk') {
+    if (event.kind === 'disk' && !event.what.startsWith('notes')) {
       g.fillStyle = text;
       g.fillRect(at - 3.5, down - 3.5, 7, 7);
     } else if (event.kind === 'commit') {

@@ -1,5 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // The page: lessons, time, groups side by side.
+import {element, write} from './dom.js';
 import {Group} from './group.js';
 import {canChange, line} from './hand.js';
 import {chooser} from './chooser.js';
@@ -11,6 +12,7 @@ import {Steps} from './steps.js';
 const $ = id => document.getElementById(id);
 const LEAD_IN_MS = 25;
 const CALM_SPAN_MS = 30;
+const TEXT_EVERY_MS = 100; // while it plays: nobody reads faster, and text costs more than the diagrams
 
 const plain = new URLSearchParams(location.search).has('plain'); // for trying the fallback
 const worker = new Worker(plain ? 'worker.js?plain' : 'worker.js');
@@ -32,8 +34,7 @@ async function ask(call, ...args) {
   return answer;
 }
 
-const tip = document.createElement('div');
-tip.className = 'tip';
+const tip = element('div', '', 'tip');
 tip.hidden = true;
 document.body.append(tip);
 
@@ -49,6 +50,11 @@ let endMs = 1;
 let spanMs = CALM_SPAN_MS;
 let playing = false;
 let lastFrame = 0;
+let nextFrame = 0;
+let lastText = 0;
+let textTurn = 0;
+let prices = null;
+let stepped = null; // the event that the arrows have led to, and its run
 let colours = {};
 let paxosWanted = false;
 let changed = false; // by hand: the questions of the lesson no longer fit
@@ -66,28 +72,43 @@ function limit() {
   return !next ? endMs : (predicted === null ? next.askNanos : next.untilNanos) / 1e6;
 }
 
-function draw() {
-  nowMs = Math.max(0, Math.min(nowMs, limit()));
-  for (const group of groups) group.draw(nowMs, spanMs, colours);
+/** While a prediction is still to be made, nothing is explained that came after the last one. */
+function secret() {
+  return questions[asked] && predicted === null ? (questions[asked - 1]?.untilNanos ?? 0) / 1e6 : Infinity;
+}
+
+function drawDiagrams() {
+  for (const {diagram} of groups) diagram.draw(nowMs, spanMs, colours);
+}
+
+function showTime() {
   steps.draw(groups, nowMs);
   $('slider').max = endMs;
   $('slider').value = nowMs;
   $('slider').setAttribute('aria-valuetext', `${(nowMs / 1000).toFixed(3)} seconds`);
-  $('clock').value = `${(nowMs / 1000).toFixed(4)} s`;
+  write($('clock'), `${(nowMs / 1000).toFixed(4)} s`);
+}
+
+function draw() {
+  nowMs = Math.max(0, Math.min(nowMs, limit()));
+  drawDiagrams();
+  for (const group of groups) group.show(nowMs, secret());
+  showTime();
   if (questions[asked] && nowMs >= limit()) {
     if (predicted === null) question(); else if (questions[asked].right) verdict();
   }
 }
 
 function play(on) {
+  cancelAnimationFrame(nextFrame);
   playing = on && nowMs < limit();
   $('play').textContent = playing ? 'Pause' : 'Play';
   if (playing) {
     say();
     lastFrame = performance.now();
-    requestAnimationFrame(frame);
-  } else if (spanMs > 2 * CALM_SPAN_MS) {
-    spanMs = 2 * CALM_SPAN_MS; // what stands still can be looked at closely
+    nextFrame = requestAnimationFrame(frame);
+  } else {
+    spanMs = Math.min(spanMs, 2 * CALM_SPAN_MS); // what stands still can be looked at closely
     draw();
   }
 }
@@ -103,15 +124,23 @@ function pace() {
 }
 
 function frame(time) {
-  if (!playing) return;
-  const seconds = Math.min(.05, (time - lastFrame) / 1000);
+  const seconds = Math.max(0, Math.min(.05, (time - lastFrame) / 1000));
   lastFrame = time;
   const rate = pace();
   const wanted = Math.max(4, Math.min(1500, rate * 2.5));
   spanMs += (wanted - spanMs) * Math.min(1, seconds * 3);
   nowMs += rate * seconds;
-  draw();
-  if (nowMs >= limit()) play(false); else requestAnimationFrame(frame);
+  if (nowMs >= limit()) {
+    play(false);
+    return;
+  }
+  drawDiagrams();
+  if (time - lastText >= TEXT_EVERY_MS / (groups.length + 1)) { // one part of the text in a frame
+    lastText = time;
+    const group = groups[textTurn++ % (groups.length + 1)];
+    if (group) group.show(nowMs, secret()); else showTime();
+  }
+  nextFrame = requestAnimationFrame(frame);
 }
 
 function question() {
@@ -136,7 +165,8 @@ function verdict() {
   said.className = good ? 'right' : 'wrong';
   const head = document.createElement('b');
   const came = right.map(i => options[i].replace(/\.$/, '')).join('; ');
-  head.textContent = good ? `✓ As you said: “${came}”.` : `✕ It went otherwise: “${came}”.`;
+  head.textContent = good ? `✓ As you said: “${came}”.`
+    : right.length ? `✕ It went otherwise: “${came}”.` : '✕ None of the answers came true.';
   said.append(head, ` ${why}`);
   $('verdict').append(said);
   predicted = null;
@@ -175,6 +205,11 @@ function begin(lesson, text, run, at, free) {
   groups = [];
   story = [];
   endMs = run.endMs;
+  say();
+  const whom = $('whom').value;
+  $('whom').replaceChildren(...[['the leader', 'leader'], ['a follower', 'follower'], ...run.replicas.map(name => [name, name])]
+    .map(([words, name]) => new Option(words, name, false, name === whom)));
+  $('lose-answer').hidden = !lesson.protocols.includes('s3');
   const first = run.events.find(event => event.kind === 'FAULT');
   const start = questions.length ? questions[0].askNanos / 1e6 : first ? first.ms : LEAD_IN_MS;
   nowMs = at ?? Math.max(0, start - LEAD_IN_MS);
@@ -182,11 +217,17 @@ function begin(lesson, text, run, at, free) {
 }
 
 function add(run) {
-  const group = new Group(run, tip, look, hand);
+  const group = new Group(run, prices, tip, look, hand);
   groups.push(group);
   $('stage').append(group.box);
+  arrange();
+}
+
+/** After a group came or went, or the width changed. */
+function arrange() {
   $('stage').className = groups.length === 4 ? 'four' : '';
-  story = [...story, ...run.story].sort((one, other) => one.ms - other.ms);
+  story = groups.flatMap(({run}) => run.story).sort((one, other) => one.ms - other.ms);
+  for (const {diagram} of groups) diagram.measure();
   draw();
 }
 
@@ -217,7 +258,9 @@ async function open(text, {at = null, free = false} = {}) {
     await besides(turn);
     if (turn === opened) document.body.dataset.state = 'ready';
   } catch (error) {
-    if (turn === opened) fail(error);
+    if (turn !== opened) return;
+    $('script').value = text; // to be mended there
+    fail(error);
   }
 }
 
@@ -229,8 +272,7 @@ async function besides(turn) {
     if (turn === opened && $('paxos').checked) add(new Run(told));
   } else if (!$('paxos').checked && there >= 0) {
     groups.splice(there, 1)[0].box.remove();
-    $('stage').className = '';
-    draw();
+    arrange();
   }
 }
 
@@ -246,6 +288,7 @@ function say(run = null, event = null) {
     : '';
   chosen = event && canChange(run, event) ? {run, event} : null;
   $('hand').hidden = !chosen;
+  stepped = event && {run, event};
 }
 
 /** A message was clicked, or pulled down by so much time. */
@@ -257,7 +300,9 @@ function hand(run, event, lateMs) {
 }
 
 $('lose').onclick = () => change(line(chosen.run, chosen.event, 0), chosen.event.ms);
-$('delay').onclick = () => change(line(chosen.run, chosen.event, Number($('late').value) || 50), chosen.event.ms);
+$('delay').onclick = () => {
+  if ($('late').reportValidity()) change(line(chosen.run, chosen.event, $('late').valueAsNumber), chosen.event.ms);
+};
 
 /** Adds a line to the story, and looks at the moment that it changes. */
 function change(added, ms) {
@@ -266,10 +311,9 @@ function change(added, ms) {
 }
 
 function go(ms) {
-  play(false);
   say();
   nowMs = ms;
-  draw();
+  play(false);
 }
 
 /** Goes to what happened at a moment, closely. */
@@ -280,12 +324,14 @@ function look(ms) {
 
 /** To the next event of any group, or the last one, and says what it means. */
 function step(forward) {
-  let found = null;
-  for (const {run} of groups) {
-    const here = place(run.events, forward ? nowMs + 1e-6 : nowMs - 1e-6);
-    const event = run.events[forward ? here + 1 : here];
-    if (event && (!found || (forward ? event.ms < found.event.ms : event.ms > found.event.ms))) found = {run, event};
-  }
+  // Events of one instant come group by group, so that each of them can be reached.
+  const from = stepped?.event.ms === nowMs ? groups.findIndex(({run}) => run === stepped.run) : -1;
+  const near = groups.map(({run}, i) => {
+    if (i === from) return {run, event: run.events[stepped.event.id + (forward ? 1 : -1)]};
+    const passed = from < 0 ? forward : i < from;
+    return {run, event: run.events[place(run.events, passed ? nowMs : nowMs - 1e-7) + (forward ? 1 : 0)]};
+  }).filter(({event}) => event).sort((one, other) => one.event.ms - other.event.ms);
+  const found = near[forward ? 0 : near.length - 1];
   spanMs = Math.min(spanMs, 12);
   go(found ? found.event.ms : forward ? endMs : 0);
   if (found && found.event.ms <= limit()) say(found.run, found.event);
@@ -305,7 +351,7 @@ $('slider').oninput = () => {
   spanMs = Math.min(spanMs, CALM_SPAN_MS);
   go(Number($('slider').value));
 };
-addEventListener('resize', draw);
+addEventListener('resize', arrange);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => { readColours(); draw(); });
 addEventListener('keydown', event => {
   const {key, target} = event;
@@ -320,8 +366,9 @@ addEventListener('keydown', event => {
 });
 
 $('deeds').onclick = async event => {
-  const what = event.target.dataset.what;
-  if (!what) return;
+  const deed = event.target.dataset.what;
+  if (!deed || !groups.length || (deed.includes('VALUE') && !$('value').reportValidity())) return;
+  const what = deed.replace('WHOM', $('whom').value).replace('VALUE', $('value').valueAsNumber);
   const at = nowMs;
   try {
     let longer = script;
@@ -346,7 +393,7 @@ $('restore').onclick = () => {
   open(withRule(script, ''), {free: changed});
 };
 $('link').onclick = async () => {
-  const link = `${location.href.split('#')[0]}#story=${encodeURIComponent($('script').value)}`;
+  const link = `${location.href.split('#')[0]}#${changed ? 'own' : 'story'}=${encodeURIComponent($('script').value)}`;
   history.replaceState(null, '', link);
   try {
     await navigator.clipboard.writeText(link);
@@ -373,10 +420,19 @@ $('check').onclick = async () => {
   }
 };
 
+function linked(value) {
+  try {
+    return decodeURIComponent(value);
+  } catch {
+    throw new Error('This link is cut off or damaged: copy it again, whole, or choose a lesson.');
+  }
+}
+
 async function start() {
   readColours();
   quorums($('quorums'));
-  chooser($('chooser')).catch(fail);
+  prices = await (await fetch('prices-standard.json')).json();
+  chooser($('chooser'), prices);
   const names = (await (await fetch('lessons/list.txt')).text()).trim().split('\n');
   const texts = await Promise.all(names.map(async name => (await fetch(`lessons/${name}.txt`)).text()));
   $('lessons').append(...names.map((name, i) => new Option(/^# title: (.*)$/m.exec(texts[i])?.[1] ?? name, name)));
@@ -385,13 +441,16 @@ async function start() {
     history.replaceState(null, '', `#lesson=${$('lessons').value}`);
     choose($('lessons').value);
   };
-  const follow = () => {
+  const follow = async () => {
     const [word, value = ''] = location.hash.slice(1).split('=');
-    if (word === 'story') return open(decodeURIComponent(value));
+    if (word === 'story' || word === 'own') {
+      $('lessons').value = '';
+      return open(linked(value), {free: word === 'own'});
+    }
     $('lessons').value = names.includes(value) ? value : names[0];
     return choose($('lessons').value);
   };
-  addEventListener('hashchange', follow);
+  addEventListener('hashchange', () => follow().catch(fail));
   await follow();
 }
 

@@ -18,6 +18,17 @@ const PAXOS = [
   [/^(Push|Commit)\b|^Heartbeat/, 'learn'],
 ];
 const STORY = new Set(['FAULT', 'life', 'role', 'note', 'why', 'VIOLATION']);
+const OWN_CALL = / (write \d+|read)$/;
+const NO_KEYS = [];
+
+/** What a replica notes again and again is told once, until something else happens to the group. */
+function withoutRepeats(story) {
+  const noted = new Set();
+  return story.filter(({kind, at, what}) => {
+    if (kind === 'FAULT' || kind === 'life' || /^(leader|primary),/.test(what)) noted.clear();
+    return !noted.has(at + what) && noted.add(at + what);
+  });
+}
 
 /** Last place in a list sorted by `ms` that is not later; -1 if there is none. */
 export function place(list, ms) {
@@ -43,23 +54,26 @@ export class Run {
     }));
     this.states = Object.fromEntries(this.replicas.map(name => [name, []]));
     for (const [nanos, , name, life, role, epoch, leader, commit, durable, first, runs] of told.states) {
-      const epochs = [];
-      for (let i = 0; i < runs.length; i += 2) {
-        for (let n = 0; n < runs[i + 1]; n++) epochs.push(runs[i]);
-      }
-      this.states[name].push({ms: nanos / 1e6, name, life, role, epoch, leader, commit, durable, first, epochs, last: first + epochs.length - 1});
+      const length = runs.reduce((sum, each, i) => sum + (i % 2 ? each : 0), 0);
+      this.states[name].push({ms: nanos / 1e6, name, life, role, epoch, leader, commit, durable, first, runs, last: first + length - 1});
     }
-    this.story = this.events.filter(event => this.isStory(event));
+    // Only the states in which a replica's part changes.
+    this.parts = Object.fromEntries(Object.entries(this.states).map(([name, states]) => [name,
+      states.filter((state, i) => ['life', 'role', 'epoch'].some(key => state[key] !== states[i - 1]?.[key]))]));
+    this.changes = Object.values(this.parts).flat().map(({ms}) => ms).sort((one, other) => one - other);
+    this.rules = told.rules.map(([pattern, heading]) => [new RegExp(pattern), heading]);
+    this.faults = this.events.filter(event => event.kind === 'FAULT' && !OWN_CALL.test(event.what));
+    this.story = withoutRepeats(this.events.filter(event => this.isStory(event)));
     this.brokenMs = this.events.find(event => event.kind === 'VIOLATION')?.ms ?? Infinity; // it ends there
     this.bucket = told.bucket.map(([nanos, , keys]) => ({ms: nanos / 1e6, keys}));
     this.messages = this.pair();
-    const times = test => this.events.filter(test).map(({ms}) => ({ms}));
-    this.spent = {
-      messages: times(event => event.kind === 'send'),
-      'disk writes': times(event => event.kind === 'disk'),
-      requests: times(event => event.kind === 'store' && !event.peer),
-      answers: times(event => event.kind === 'reply'),
-    };
+    this.longestMs = this.messages.reduce((most, {ms, endMs}) => Math.max(most, (endMs ?? ms) - ms), 0);
+    const stored = pattern => this.events.flatMap(({at, ms, what}) => {
+      const found = at === 'store' && pattern.exec(what);
+      return found ? [{ms, text: found[1]}] : [];
+    });
+    this.seals = new Set(stored(/ create (\S+) \(seal\) -> 200/).map(({text}) => text));
+    this.roots = stored(/ (?:create|replace) \S*root \((.*)\) -> 200/);
   }
 
   /** The trace has one word for all protocols; people have three. */
@@ -72,6 +86,8 @@ export class Run {
 
   /** What changes the group; that replicas follow a new leader goes without saying. */
   isStory({kind, at, what, ms}) {
+    if (at === 'c0') return true; // the learner's own client
+    if (kind === 'FAULT') return !OWN_CALL.test(what);
     if (!STORY.has(kind) || what.startsWith('members:')) return false;
     return kind !== 'role' || /^(leader|primary|candidate|changes view),/.test(what) || this.at(at, ms - 1e-6).role === 'leader';
   }
@@ -83,10 +99,11 @@ export class Run {
     return role === 'recovering' ? 'starting' : role;
   }
 
-  /** What a message means, with its word in Paxos. */
+  /** What an event means, with its rule and its word in Paxos. */
   explained(event) {
     const paxos = this.protocol !== 'paxos' && PAXOS.find(([pattern]) => pattern.test(event.what));
-    return paxos ? `${event.meaning} In Paxos: ${paxos[1]}.` : event.meaning;
+    const rule = this.rules.find(([pattern]) => pattern.test(`${event.kind} ${event.what}`));
+    return `${event.meaning}${rule ? ` Rule: ${rule[1]}.` : ''}${paxos ? ` In Paxos: ${paxos[1]}.` : ''}`;
   }
 
   /** Messages from where they were sent to where they arrived, or were lost. */
@@ -113,8 +130,13 @@ export class Run {
         if (event.at === 'store') {
           const sent = open.get(id);
           if (sent) sent.endMs = event.ms;
-          messages.push({...event, from: 'store', to: event.peer, endMs: event.ms + 2, look: 'sign', lost: false});
-        } else if (!event.peer) {
+          const answer = {...event, from: 'store', to: event.peer, endMs: null, look: sent?.look ?? 'sign'};
+          open.set(id, answer);
+          messages.push(answer);
+        } else if (event.peer) {
+          const answered = open.get(id); // the request itself, if it was refused and not executed
+          if (answered && !event.what.includes('-> unclear')) answered.endMs = event.ms;
+        } else {
           const message = {...event, from: event.at, to: 'store', endMs: null, lost: false};
           message.look = / (create|replace) /.test(event.what) ? 'entry' : 'sign';
           open.set(id, message);
@@ -127,7 +149,7 @@ export class Run {
 
   at(name, ms) {
     const states = this.states[name];
-    return states[place(states, ms)] ?? {name, life: 'down', role: '', epoch: 0, leader: '', commit: 0, durable: 0, first: 1, last: 0, epochs: []};
+    return states[place(states, ms)] ?? {name, life: 'down', role: '', epoch: 0, leader: '', commit: 0, durable: 0, first: 1, last: 0, runs: []};
   }
 
   leader(ms) {
@@ -136,13 +158,28 @@ export class Run {
       .sort((one, other) => other.epoch - one.epoch)[0];
   }
 
-  /** What it has cost so far, and what came of it. */
-  sums(ms) {
-    return Object.entries(this.spent).filter(([, times]) => times.length)
-      .map(([what, times]) => `${place(times, ms) + 1} ${what}`).join(', ');
+  /** Who ordered the entry at a slot of a replica's log; null if there is none. */
+  epochAt({first, runs}, slot) {
+    let left = slot - first;
+    for (let i = 0; left >= 0 && i < runs.length; i += 2) {
+      left -= runs[i + 1];
+      if (left < 0) return runs[i];
+    }
+    return null;
+  }
+
+  root(ms) {
+    return this.roots[place(this.roots, ms)]?.text ?? 'no root object yet';
+  }
+
+  /** What stands under one of `keys`; in the bucket, its numbers are hexadecimal. */
+  object(key) {
+    const [epoch, slot] = key.split('/').map(Number);
+    const name = `log/${epoch.toString(16)}/${slot.toString(16)}`;
+    return {epoch, slot, name, seal: this.seals.has(name)};
   }
 
   keys(ms) {
-    return this.bucket[place(this.bucket, ms)]?.keys ?? [];
+    return this.bucket[place(this.bucket, ms)]?.keys ?? NO_KEYS;
   }
 }

@@ -1,5 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // The same steps in each protocol side by side, with the words of Paxos; as in docs/compare.md.
+import {element, moment} from './dom.js';
 import {place} from './run.js';
 
 const STEPS = [
@@ -21,7 +22,7 @@ const STEPS = [
   }],
   ['accepted (2b)', 'It is on a disk, or in the bucket.', {
     raft: ['AppendOk', /^AppendOk/], vsr: ['PrepareOk', /^PrepareOk/],
-    paxos: ['Accepted', /^Accepted/], s3: ['answer 200', null],
+    paxos: ['Accepted', /^Accepted/], s3: ['answer 200', /^#\d+ create log\S* \(data.* -> 200$/],
   }],
   ['decided', 'A quorum has accepted it: committed for good.', {
     raft: ['commit', 'commit'], vsr: ['commit', 'commit'], paxos: ['commit', 'commit'], s3: ['commit', 'commit'],
@@ -34,14 +35,14 @@ const LEADS = 2;
 function first(run, test, fromMs, untilMs) {
   for (let i = place(run.events, fromMs) + 1; i < run.events.length && run.events[i].ms <= untilMs; i++) {
     const event = run.events[i];
-    if (test === 'commit' ? event.kind === 'commit' : event.kind !== 'recv' && test?.test(event.what)) return event.ms;
+    if (test === 'commit' ? event.kind === 'commit' : event.kind !== 'recv' && test.test(event.what)) return event.ms;
   }
   return null;
 }
 
 /** When each step was first taken after a fault: phase 1 before somebody leads, the others then. */
 function timed(run, fromMs) {
-  const next = run.events.find(event => event.kind === 'FAULT' && event.ms > fromMs);
+  const next = run.faults.find(event => event.ms > fromMs);
   const until = next ? next.ms : run.endMs;
   const tests = STEPS.map(([, , words]) => words[run.protocol][1]);
   const leads = first(run, tests[LEADS], fromMs, until);
@@ -55,12 +56,6 @@ function timed(run, fromMs) {
   });
 }
 
-function cell(name, text = '') {
-  const made = document.createElement(name);
-  made.textContent = text;
-  return made;
-}
-
 /** A table that fills as time goes on; a time in it leads to that moment. */
 export class Steps {
   constructor(table, go) {
@@ -71,7 +66,7 @@ export class Steps {
 
   draw(groups, nowMs) {
     const columns = groups.map(({run}) => {
-      const fault = run.events.findLast(event => event.kind === 'FAULT' && event.ms <= nowMs);
+      const fault = run.faults[place(run.faults, nowMs)];
       const from = fault ? fault.ms : 0;
       const key = `${run.protocol} ${from}`;
       if (this.known.get(key)?.run !== run) this.known.set(key, {run, times: timed(run, from)});
@@ -80,21 +75,16 @@ export class Steps {
     const shown = JSON.stringify(columns.map(({run, times}) => [run.protocol, times]));
     if (shown === this.shown) return;
     this.shown = shown;
-    const head = cell('tr');
-    head.append(cell('th', 'Paxos says'), ...columns.map(({run}) => cell('th', run.words.short)));
+    const head = element('tr');
+    head.append(element('th', 'Paxos says'), ...columns.map(({run}) => element('th', run.words.short)));
     const rows = STEPS.map(([word, meaning, words], i) => {
-      const row = cell('tr');
-      const first = cell('th');
+      const row = element('tr');
+      const first = element('th');
       first.scope = 'row';
-      first.append(cell('b', word), cell('small', meaning));
+      first.append(element('b', word), element('small', meaning));
       row.append(first, ...columns.map(({run, times}) => {
-        const place = cell('td', `${words[run.protocol][0]} `);
-        if (times[i] !== null) {
-          const time = cell('button', `${(times[i] / 1000).toFixed(4)} s`);
-          time.title = 'Go to this moment';
-          time.onclick = () => this.go(times[i]);
-          place.append(time);
-        }
+        const place = element('td', `${words[run.protocol][0]} `);
+        if (times[i] !== null) place.append(moment(times[i], this.go));
         return place;
       }));
       return row;

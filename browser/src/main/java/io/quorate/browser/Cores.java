@@ -3,10 +3,16 @@
 package io.quorate.browser;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogBase;
+import io.quorate.core.log.LogView;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +32,7 @@ final class Cores implements Backend {
 
   @Override
   public ReplicaCore core(Seat seat) {
-    ReplicaCore core = backend.core(seat);
+    ReplicaCore core = new Watched(backend.core(seat));
     cores.put(seat.self(), core);
     return core;
   }
@@ -59,5 +65,55 @@ final class Cores implements Backend {
   @Override
   public byte[] afterRestore(LogBase base, long epoch) throws CannotRecover {
     return backend.afterRestore(base, epoch);
+  }
+
+  /** Makes its status once for each step: the stage looks at all replicas after every event. */
+  private static final class Watched implements ReplicaCore {
+    private final ReplicaCore core;
+    private @Nullable ReplicaStatus status;
+
+    Watched(ReplicaCore core) {
+      this.core = core;
+    }
+
+    @Override
+    public void restore(DurableState state, Now now, Effects out) {
+      core.restore(state, now, out);
+      status = null;
+    }
+
+    @Override
+    public void step(Event event, Now now, Effects out) {
+      core.step(event, now, out);
+      status = null;
+    }
+
+    @Override
+    public ReplicaStatus status() {
+      if (status == null) {
+        status = core.status();
+      }
+      return status;
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return core.deadlineNanos();
+    }
+
+    @Override
+    public boolean saturated(boolean full, Now now) {
+      return core.saturated(full, now);
+    }
+
+    @Override
+    public String withoutRoom() {
+      return core.withoutRoom();
+    }
+
+    @Override
+    public LogView log() {
+      return core.log();
+    }
   }
 }

@@ -42,6 +42,9 @@ public record Lesson(
     String script,
     List<Question> questions) {
 
+  /** Every event of a story stays in the page's memory. */
+  private static final long TIME_MAX_NANOS = 300_000_000_000L;
+
   /** A prediction: the run stops, asks, goes on, and shows which option came true. */
   public record Question(
       long askNanos, long untilNanos, String text, List<Option> options, String why) {}
@@ -51,8 +54,27 @@ public record Lesson(
 
   /** Reads a file; throws {@link IllegalArgumentException} naming what is wrong with it. */
   public static Lesson parse(String text) {
-    SimScript.parse(text);
-    return new Reader(text).lesson();
+    long nanos = SimScript.parse(text).timeNanos();
+    if (nanos > TIME_MAX_NANOS) {
+      throw new IllegalArgumentException(
+          "the page plays stories of up to "
+              + Times.text(TIME_MAX_NANOS)
+              + ", and this takes "
+              + Times.text(nanos)
+              + ": shorten it, or run it by ./quorate sim --scenario");
+    }
+    Lesson lesson = new Reader(text).lesson();
+    for (Question question : lesson.questions) {
+      if (question.untilNanos() > nanos) {
+        throw new IllegalArgumentException(
+            "\""
+                + question.text()
+                + "\" ends after the story: write \"time "
+                + Times.text(question.untilNanos())
+                + "\" or more");
+      }
+    }
+    return lesson;
   }
 
   /**

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * that a page can show any instant at once.
  */
 public final class Recording {
-  /** An entry that waits so long for its commit deserves a word. */
-  private static final long PATIENCE_NANOS = 15_000_000;
-
   /** A replica from an instant on; {@code events} were told before. */
   private record Frame(long nanos, int events, ReplicaView replica) {}
 
@@ -34,13 +31,13 @@ public final class Recording {
   private final List<BucketFrame> buckets = new ArrayList<>();
   private final TreeMap<Long, String> leaders = new TreeMap<>();
   private final TreeMap<String, ReplicaView> now = new TreeMap<>();
-  private final TreeMap<String, Long> waitingSince = new TreeMap<>();
-  private final List<String> explained = new ArrayList<>();
+  private final Obstacles obstacles;
   private List<String> keys = List.of();
 
   private Recording(Stage stage, @Nullable Rule without) {
     this.stage = stage;
     this.without = without;
+    this.obstacles = new Obstacles(stage, events::add);
   }
 
   /**
@@ -64,7 +61,7 @@ public final class Recording {
     boolean stored = false;
     for (TraceLine line : stage.news()) {
       String peer = line.peer();
-      events.add(
+      Told told =
           new Told(
               line.nanos(),
               line.kind().word(),
@@ -73,8 +70,10 @@ public final class Recording {
               said(line),
               without != null && line.kind() == TraceKind.VIOLATION
                   ? without.whyItBroke()
-                  : Sentences.of(stage.protocol(), line)));
-      stored |= line.kind() == TraceKind.STORE;
+                  : Sentences.of(stage.protocol(), line));
+      events.add(told);
+      obstacles.hear(told);
+      stored |= line.at().equals("store") && !told.what().contains(" get ");
     }
     for (ReplicaView replica : stage.replicas()) {
       if (!Objects.equals(now.put(replica.name(), replica), replica)) {
@@ -85,13 +84,12 @@ public final class Recording {
     if (!leader.equals(leaders.lastEntry().getValue())) {
       leaders.put(stage.nowNanos(), leader);
     }
-    if (stored && !stage.bucket().equals(keys)) {
-      keys = stage.bucket();
+    List<String> there = stored ? stage.bucket() : keys;
+    if (!Objects.equals(there, keys)) {
+      keys = there;
       buckets.add(new BucketFrame(stage.nowNanos(), events.size(), keys));
     }
-    if (!stage.protocol().equals("s3")) {
-      now.values().stream().filter(ReplicaView::leads).forEach(this::explainWaiting);
-    }
+    obstacles.look(now.values());
   }
 
   private static String said(TraceLine line) {
@@ -101,41 +99,6 @@ public final class Recording {
       case VIOLATION -> Rule.plain(what);
       default -> what;
     };
-  }
-
-  /** Why the next entry of a leader is not committed, once for each. */
-  private void explainWaiting(ReplicaView leader) {
-    long slot = leader.commit() + 1;
-    String waiting = leader.name() + " " + leader.epoch() + " " + slot;
-    long epoch = leader.epochAt(slot);
-    if (epoch == 0 || explained.contains(waiting)) {
-      return;
-    }
-    long copies =
-        now.values().stream()
-            .filter(each -> each.durable() >= slot && each.epochAt(slot) == epoch)
-            .count();
-    int all = stage.plan().cluster().nodes();
-    long since = waitingSince.computeIfAbsent(waiting, unused -> stage.nowNanos());
-    boolean old = epoch < leader.epoch() && 2 * copies > all && stage.protocol().equals("raft");
-    if (old || (2 * copies <= all && stage.nowNanos() - since > PATIENCE_NANOS)) {
-      explained.add(waiting);
-      String where = "entry " + slot + " is on " + copies + " of " + all + " disks";
-      events.add(
-          new Told(
-              stage.nowNanos(),
-              "why",
-              leader.name(),
-              "",
-              old
-                  ? where + ", but of term " + epoch + ": not counted"
-                  : where + ": no majority, not committed",
-              old
-                  ? "A leader counts copies of its own term only. Older entries are committed with "
-                      + "the first one of its own that follows them."
-                  : "{at} believes that it leads, but cannot reach a majority: this may be"
-                      + " undone."));
-    }
   }
 
   /** Clients write their name and a serial number as one long number. */
@@ -287,6 +250,7 @@ public final class Recording {
     all.put("failure", failure());
     all.put("meanings", meanings.keySet());
     all.put("events", told);
+    all.put("rules", CitedRules.of(protocol()));
     all.put("states", states);
     all.put("bucket", bucket);
     return Json.write(all);

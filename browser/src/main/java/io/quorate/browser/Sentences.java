@@ -20,7 +20,10 @@ final class Sentences {
       case SEND -> message(protocol, what);
       case DELIVER -> "This arrives: " + swapped(message(protocol, what));
       case DROP -> "This never reaches {peer}.";
-      case PERSIST -> "{at} has synced this to its disk: it survives a crash.";
+      case PERSIST ->
+          what.startsWith("notes")
+              ? "{at} notes this for its next start; nothing waits for it."
+              : "{at} has synced this to its disk: it survives a crash.";
       case COMMIT ->
           protocol.equals("s3")
               ? "The bucket has this entry, so it is committed: no later leader can undo it."
@@ -32,6 +35,7 @@ final class Sentences {
       case CALL -> "{at} asks for this, and waits.";
       case REPLY -> "{at} has its answer.";
       case NOTE -> note(what);
+      case IGNORED -> "This message changes nothing at {at}.";
       case VIOLATION -> "A promise is broken.";
       case STORE -> store(line, what);
       case EFFECT -> "Something outside of the group is asked for.";
@@ -47,6 +51,12 @@ final class Sentences {
     if (what.contains("not counted until")) {
       return "A majority has this entry, but it is of an older term: {at} may not count it yet.";
     }
+    if (what.contains("no vote:") || what.contains("no promise:")) {
+      return "{at} refuses. Whoever is refused by too many does not lead.";
+    }
+    if (what.contains("no take-over:")) {
+      return "{at} leaves the leader alone: whoever still writes to the bucket is alive.";
+    }
     if (what.contains("give way")) {
       return "{at} overwrites entries that were never committed.";
     }
@@ -54,10 +64,13 @@ final class Sentences {
       return "The logs differ here, so {at} looks for the last entry that both have.";
     }
     if (what.contains("heard no primary") || what.contains("heard no leader")) {
-      return "{at} has waited long enough, and wants another one to lead.";
+      return "{at} misses the leader, and wants another one to lead.";
     }
     if (what.contains("steps down") || what.contains("resigns")) {
-      return "{at} cannot reach a majority any more, and stops to lead.";
+      return "{at} can commit nothing any more, and stops leading.";
+    }
+    if (what.contains("is sealed at")) {
+      return "{at} has found the seal: its epoch is over, and nothing from there on counts.";
     }
     if (what.contains("Seal before taking over")) {
       return "{at} closes the old epoch in the bucket: its leader can write nothing more there.";
@@ -111,7 +124,9 @@ final class Sentences {
       return "The bucket does what {peer} asked for.";
     }
     if (line.peer() != null) {
-      return "{at} does not learn whether the bucket did it.";
+      return what.contains("-> unclear")
+          ? "{at} does not learn whether the bucket did it."
+          : "The answer of the bucket reaches {at}.";
     }
     if (what.contains(" create ")) {
       return "{at} writes this to the bucket, but only if nobody has written there before.";

@@ -10,6 +10,7 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimScript;
+import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -21,8 +22,10 @@ import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.Workload;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,7 @@ public final class Stage {
   private final SimCluster cluster;
   private final List<Cores> cores = new ArrayList<>();
   private final TreeMap<NodeId, ReplicaView> views = new TreeMap<>();
+  private final Map<String, String> shortKeys = new HashMap<>();
   private long seen;
 
   /**
@@ -57,6 +61,7 @@ public final class Stage {
     this.script = script;
     this.plan = SimScript.parse(script);
     SimBackend backend = Seeds.backend(protocol);
+    Simulation.of(backend).check(plan);
     SimBackend suited = plan.base().equals("calm") ? backend.ordinarily() : backend;
     SimBackend watched =
         new SimBackend(
@@ -70,7 +75,7 @@ public final class Stage {
     work.connect(cluster);
     cluster.start();
     work.start();
-    new FaultInjector(world, cluster).plan(plan.faults());
+    new FaultInjector(world, cluster, work).plan(plan.faults());
   }
 
   private Backend remember(Backend backend) {
@@ -152,10 +157,9 @@ public final class Stage {
     if (count == seen) {
       return List.of();
     }
-    List<TraceLine> lines = world.trace().lines();
-    int some = (int) Math.min(count - seen, lines.size());
+    List<TraceLine> lines = world.trace().newest(count - seen);
     seen = count;
-    return lines.subList(lines.size() - some, lines.size());
+    return lines;
   }
 
   /** All replicas as they are now, in the order of their names. */
@@ -232,6 +236,21 @@ public final class Stage {
     return leader == null ? "" : leader.id().value();
   }
 
+  /** How many replicas that run can hear this one and answer it, itself included. */
+  int reachedBy(String name) {
+    int reached = 1;
+    for (SimNode node : cluster.nodes()) {
+      String other = node.id().value();
+      if (node.isLive()
+          && !other.equals(name)
+          && !cluster.network().isCut(name, other)
+          && !cluster.network().isCut(other, name)) {
+        reached++;
+      }
+    }
+    return reached;
+  }
+
   /** Keys of the log in the bucket, such as {@code 1/4} for slot 4 of epoch 1; others have none. */
   public List<String> bucket() {
     SimBucket bucket = cluster.bucket();
@@ -240,12 +259,17 @@ public final class Stage {
     }
     List<String> keys = new ArrayList<>();
     for (String key : bucket.objects().keySet()) {
-      String[] parts = key.split("/", -1);
-      if (parts.length > 3 && parts[parts.length - 3].equals("log")) {
-        keys.add(number(parts[parts.length - 2]) + "/" + number(parts[parts.length - 1]));
+      int log = key.indexOf("/log/");
+      if (log >= 0) {
+        keys.add(shortKeys.computeIfAbsent(key, whole -> shortKey(whole.substring(log))));
       }
     }
     return keys.subList(Math.max(0, keys.size() - ENTRIES_MAX), keys.size());
+  }
+
+  private static String shortKey(String key) {
+    String[] parts = key.split("/", -1);
+    return number(parts[parts.length - 2]) + "/" + number(parts[parts.length - 1]);
   }
 
   private static long number(String digits) {

@@ -108,9 +108,8 @@ class BrowserTest {
     }
   }
 
-  /** OWN_TERM has no story, see RulesLeftOutTest. */
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OWN_TERM")
+  @EnumSource
   void withoutARuleTheSameGoesWrongAsOnTheJvm(Rule rule) throws Exception {
     worker("worker.js");
     String protocol = rule.protocols().get(0);
@@ -122,6 +121,29 @@ class BrowserTest {
         .contains("\"hash\":\"" + WithoutItsRule.hash(rule) + "\"")
         .doesNotContain("\"failure\":null");
     assertThat(check(protocol, story)).contains("\"option\":\"\"", "\"failure\":null");
+
+    openStory(without);
+    toTheEnd();
+    assertThat(found(".broken")).contains(rule.heading());
+    chromium.screenshot(SHOTS.resolve("without-" + rule.word() + ".png"));
+  }
+
+  private void openStory(String script) throws Exception {
+    open(
+        "index.html#story="
+            + URLEncoder.encode(script, StandardCharsets.UTF_8).replace("+", "%20"));
+  }
+
+  private String found(String selector) throws Exception {
+    return chromium.ask("document.querySelector('" + selector + "').textContent").asText();
+  }
+
+  /** Presses a button of the deeds at a time, and waits for the story that comes of it. */
+  private void deed(int millis, String what) throws Exception {
+    chromium.ask("slider.value = " + millis + "; slider.oninput(); window.before = script.value");
+    chromium.ask("document.querySelector('[data-what=\"" + what + "\"]').focus()");
+    chromium.key("Enter", "Enter", 13);
+    chromium.await("script.value !== before && document.body.dataset.state === 'ready'");
   }
 
   private String check(String protocol, String script) throws Exception {
@@ -185,6 +207,9 @@ class BrowserTest {
         chromium.key("Enter", "Enter", 13);
         toTheEnd();
         chromium.await("document.querySelectorAll('#verdict p').length === " + asked);
+        assertThat(found("#verdict p:last-child"))
+            .containsAnyOf("As you said", "It went otherwise")
+            .contains(lesson.questions().get(asked - 1).why());
         chromium.screenshot(SHOTS.resolve(name + "-" + asked + "-answered.png"));
       }
       assertThat(chromium.ask("document.documentElement.scrollWidth <= innerWidth").asBoolean())
@@ -202,13 +227,14 @@ class BrowserTest {
 
   @Test
   void aLinkHoldsAStoryThatTheCommandLineRepeats() throws Exception {
-    String script = "seed 9\ntime 1s\nnodes 3\nclients 1\nat 500ms crash leader for 200ms\n";
+    String script = LessonTest.lesson("twice").script();
     chromium.show(1366, 900, false);
-    String encoded = URLEncoder.encode(script, StandardCharsets.UTF_8).replace("+", "%20");
-    open("index.html#story=" + encoded);
+    open("index.html#lesson=twice");
+    String link = chromium.ask("document.getElementById('link').click(); location.hash").asText();
+    open("index.html" + link);
     chromium.ask("document.getElementById('check').click()");
-    chromium.await("document.querySelectorAll('#said p').length === 3");
-    for (String protocol : List.of("raft", "vsr", "s3")) {
+    chromium.await("document.querySelectorAll('#said p').length === 4");
+    for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
       String hash = Simulation.of(Seeds.backend(protocol)).run(SimScript.parse(script)).hashText();
       assertThat(text("said")).contains(hash);
     }
@@ -284,5 +310,55 @@ class BrowserTest {
     chromium.show(1366, 900, false);
     open("index.html#story=at%201s%20explode%20n1");
     assertThat(text("error")).contains("line 1").contains("explode");
+  }
+
+  @Test
+  void anOwnWriteIsReadThoughItsAnswerWasLostAndItsLeaderKilled() throws Exception {
+    chromium.show(1366, 900, false);
+    openStory("# run: s3\ntime 7s\nclients 1");
+    deed(600, "s3 store-lose-answer");
+    deed(600, "write VALUE");
+    chromium.ask("slider.value = 900; slider.oninput()");
+    assertThat(found(".happened")).contains("does not hear so", "you: ");
+    deed(1000, "crash WHOM");
+    deed(4000, "read");
+    toTheEnd();
+
+    assertThat(found(".happened")).containsPattern("you: .*read.* = 7");
+    assertThat(found(".counters")).containsPattern("no leader for\\d{3,4} ms.*they cost\\$0\\.00");
+    assertThat(found(".root")).contains("epoch 2");
+    assertThat(chromium.errors()).isEmpty();
+  }
+
+  @Test
+  void theArrowsReachEachMessageOfAnInstantAndNameItsRule() throws Exception {
+    chromium.show(1366, 900, false);
+    openStory("# run: raft\nseed 7\ntime 1s\nclients 1");
+    chromium.ask("slider.value = 600; slider.oninput()");
+    for (int i = 0; i < 100 && !text("event").matches("Raft, n1 and n2.*\\(Append\\(.*"); i++) {
+      chromium.key("ArrowRight", "ArrowRight", 39);
+    }
+    String first = text("event");
+
+    chromium.key("ArrowRight", "ArrowRight", 39);
+    assertThat(text("event")).contains("n1 sends n3 entries", "Rule: Truncate only what conflicts");
+    chromium.key("ArrowLeft", "ArrowLeft", 37);
+    assertThat(text("event")).isEqualTo(first);
+  }
+
+  @Test
+  void aLinkThatIsCutOffIsExplained() throws Exception {
+    open("index.html#story=seed%209%0");
+    assertThat(text("title")).contains("cut off");
+  }
+
+  @Test
+  void noReasonGivesAnAnswerAway() throws Exception {
+    chromium.show(1366, 900, false);
+    open("index.html#lesson=figure8");
+    toTheEnd();
+    assertThat(found(".happened")).doesNotContain("not counted");
+    answer();
+    assertThat(found(".happened")).contains("on 2 of 3 disks, but of term 1: not counted");
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.browser;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,11 +18,38 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LessonTest {
   private static final Path LESSONS =
       Path.of(System.getProperty("quorate.root"), "browser/src/main/web/lessons");
+
+  /**
+   * The options, from 0, that the text of each lesson explains, with all rules. A change of timing
+   * can let a run make another one true, and the lesson would teach the contrary.
+   */
+  private static final Map<String, String> EXPLAINED =
+      Map.ofEntries(
+          entry("first", "[[0]]"),
+          entry("majority", "[[1]]"),
+          entry("terms", "[[1]]"),
+          entry("old-leader", "[[0], [0]]"),
+          entry("fences", "[[2], [1]]"),
+          entry("reads", "[[1]]"),
+          entry("figure8", "[[1], [0]]"),
+          entry("old-terms", "[[1]]"),
+          entry("longest-wins", "[[1]]"),
+          entry("longest-log", "[[1]]"),
+          entry("any-value", "[[1]]"),
+          entry("bridge", "[[2]]"),
+          entry("lost-answer", "[[1]]"),
+          entry("frozen", "[[0]]"),
+          entry("no-seal", "[[1]]"),
+          entry("slow-disk", "[[0]]"),
+          entry("twice", "[[0]]"),
+          entry("one-left", "[[2]]"),
+          entry("cost", "[[2]]"));
 
   static Stream<String> names() throws IOException {
     return Files.readAllLines(LESSONS.resolve("list.txt")).stream();
@@ -51,7 +79,7 @@ class LessonTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void theRunGivesOneRightAnswerToEachQuestion(String name) throws IOException {
+  void theRunGivesTheAnswersThatTheLessonExplains(String name) throws IOException {
     Lesson lesson = lesson(name);
     Map<String, Recording> runs = new LinkedHashMap<>();
     for (String protocol : lesson.protocols()) {
@@ -62,7 +90,7 @@ class LessonTest {
     assertThat(lesson.title()).isNotEmpty();
     assertThat(lesson.about()).isNotEmpty();
     assertThat(lesson.questions()).isNotEmpty();
-    assertThat(lesson.outcomes(runs)).allSatisfy(right -> assertThat(right).hasSize(1));
+    assertThat(lesson.outcomes(runs)).hasToString(EXPLAINED.get(name));
   }
 
   /** The test above has all rules: what goes wrong without, and other answers are right. */
@@ -134,6 +162,14 @@ class LessonTest {
             List.of("# run: zab", "\"zab\" is no protocol"),
             List.of("# without: luck", "no rule \"luck\" to leave out"),
             List.of("# run: raft\n# without: seal", "is a rule of s3, and this runs raft"),
+            List.of("time 600s", "stories of up to 300s"),
+            List.of(
+                "time 1s\n"
+                    + "# ask at 1s: Who?\n"
+                    + "# - a [raft n1 leads]\n"
+                    + "# - b [raft n2 leads]\n"
+                    + "# until 2s: So.",
+                "ends after the story"),
             List.of("nodes many", "line 1"));
     for (List<String> each : wrong) {
       assertThatThrownBy(() -> Lesson.parse(each.getFirst()))
@@ -156,5 +192,27 @@ class LessonTest {
             """);
     Map<String, Recording> runs = Map.of("vsr", Recording.of("vsr", lesson.script()));
     assertThatThrownBy(() -> lesson.outcomes(runs)).hasMessageContaining("raft, which it does not");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"longest-log, n2, n1", "longest-wins, n1, n3"})
+  void theLogThatIsCalledLongerIsSo(String name, String longer, String later) throws IOException {
+    ReplicaView one = whenAsked(name, longer);
+    ReplicaView other = whenAsked(name, later);
+
+    assertThat(one.last()).isGreaterThan(other.last());
+    assertThat(one.epochAt(one.last())).isLessThan(other.epochAt(other.last()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"figure8, n2, 191", "old-terms, n2, 191", "lost-answer, n2, 54", "no-seal, n1, 54"})
+  void entriesHaveTheNumbersOfTheText(String name, String replica, long last) throws IOException {
+    assertThat(whenAsked(name, replica).last()).isEqualTo(last);
+  }
+
+  private static ReplicaView whenAsked(String name, String replica) throws IOException {
+    Lesson lesson = lesson(name);
+    return Recording.of(lesson.protocols().getFirst(), lesson.script())
+        .replicaAt(replica, lesson.questions().getFirst().askNanos());
   }
 }

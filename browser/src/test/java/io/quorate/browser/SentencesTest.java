@@ -9,6 +9,9 @@ import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.raft.message.RaftMessage;
 import io.quorate.s3.message.S3Message;
 import io.quorate.vsr.message.VsrMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,5 +45,15 @@ class SentencesTest {
                 assertThat(Sentences.message(protocol, name + "[x=1]"))
                     .as(name)
                     .contains("{at}", "{peer}")));
+  }
+
+  @Test
+  void everyRuleThatIsCitedHasItsHeading() throws IOException {
+    for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
+      Path page = Path.of(System.getProperty("quorate.root"), "docs/protocol", protocol + ".md");
+      assertThat(Files.readAllLines(page))
+          .containsAll(
+              CitedRules.of(protocol).stream().map(rule -> "### " + rule.getLast()).toList());
+    }
   }
 }
