@@ -261,7 +261,10 @@ final class Following implements Claim.Candidate {
     settle(why, now, out);
   }
 
-  /** A newer root is known. */
+  /**
+   * A newer root is known. That is no sign of life: the root is read so seldom that its writer may
+   * have died long since.
+   */
   void onNewRoot(Now now, Effects out) {
     Root root = view.known();
     notice.onEpoch(root.epoch(), out);
@@ -275,8 +278,6 @@ final class Following implements Claim.Candidate {
     }
     if (root.epoch() > state.epoch()) {
       settle("epoch " + root.epoch() + " belongs to " + root.leader().node(), now, out);
-    } else {
-      trust("the leader replaced the root", now);
     }
   }
 

@@ -286,4 +286,15 @@ final class S3Mutants {
         .replace(
             S3, LEADERSHIP, "            && log.head().slot() + 1 == root.open().start(),", ",");
   }
+
+  /** A snapshot that a leader published before its death passes for a sign of life. */
+  static SourceMutant rootTakenForLife() {
+    return SourceMutant.named(
+            "trust who wrote the root (rule: Take over only from a silent leader)")
+        .replace(
+            S3,
+            FOLLOWING,
+            "if (root.epoch() > state.epoch()) {",
+            "trust(\"a new root\", now); if (root.epoch() > state.epoch()) {");
+  }
 }

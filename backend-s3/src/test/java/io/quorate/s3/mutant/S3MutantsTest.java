@@ -5,6 +5,7 @@ package io.quorate.s3.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.s3.story.InterleavingsTest;
+import io.quorate.s3.story.LostConnectionStoriesTest;
 import io.quorate.s3.story.OutboxStoriesTest;
 import io.quorate.s3.story.ReaderInterleavingsTest;
 import io.quorate.s3.story.S3MembersTest;
@@ -62,6 +63,11 @@ final class S3MutantsTest implements MutantSuite {
             S3MembersTest.class,
             "aNewcomerThatDoesNotKnowTheLeaderYetDoesNotSuspectIt",
             "expected: 1L"),
+        story(
+            S3Mutants.rootTakenForLife(),
+            LostConnectionStoriesTest.class,
+            "aSnapshotDoesNotKeepADeadLeaderAlive",
+            "leads"),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),
