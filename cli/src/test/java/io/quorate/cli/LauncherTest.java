@@ -254,6 +254,17 @@ final class LauncherTest {
         .noneMatch(flag -> flag.contains("TrimNativeHeap"));
   }
 
+  /** Random addresses protect what listens to others, and slow down the death of a process. */
+  @Test
+  void onlyAComparisonHasItsClassesAtAFixedAddress() throws IOException {
+    onPath(jdk("path", "25"));
+    String fixed = "-XX:ArchiveRelocationMode=0";
+
+    assertThat(quorate("compare", "--layout", "process").out())
+        .containsSequence("-XX:+UnlockDiagnosticVMOptions", fixed);
+    assertThat(quorate("serve").out()).doesNotContain(fixed);
+  }
+
   @Test
   void argumentsArriveWhole() throws IOException {
     onPath(jdk("path", "25"));
