@@ -388,6 +388,17 @@ final class Leader {
     }
   }
 
+  /** Last slot that every acceptor has which was heard of late. */
+  long livePeersHave(Now now) {
+    long have = log.commit();
+    for (Peer peer : peers) {
+      if (isAliveAt(peer, now.monotonicNanos())) {
+        have = Math.min(have, peer.through());
+      }
+    }
+    return have;
+  }
+
   /** Begins to hand leadership to {@code wanted}, or to whoever is furthest. */
   void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
     if (!handover.isGranted(requestId, self, wanted, out)) {

@@ -90,9 +90,10 @@ final class Mender {
   /**
    * Takes what another member has.
    *
-   * @param applied last slot that the state machine has applied
+   * @param unneeded last slot that neither the state machine nor another acceptor needs from this
+   *     log
    */
-  void onMended(NodeId from, Mended answer, long applied, Now now, Effects out) {
+  void onMended(NodeId from, Mended answer, long unneeded, Now now, Effects out) {
     int mended = 0;
     for (Entry entry : answer.entries()) {
       mended += log.repair(entry) ? 1 : 0;
@@ -106,15 +107,16 @@ final class Mender {
     if (first > answer.base()) {
       return;
     }
-    // There is only a snapshot in its place. What is applied here, the next one of our own covers.
+    // There is only a snapshot in its place. What nobody waits for, the next one of our own covers.
     SnapshotRef own = compaction.newest();
     NodeId leader = standing.leader();
+    long needed = log.faulty().firstFrom(unneeded + 1);
     if (own != null && own.slot() >= first) {
       log.compactThrough(own);
-    } else if (first > applied && standing.leads()) {
-      successor = from;
-    } else if (first > applied && leader != null) {
-      out.send(new Outgoing(leader, new SnapshotWanted(log.promised(), first)));
+    } else if (needed <= answer.base() && standing.leads()) {
+      successor = from; // Rule: Let another lead who has what is needed.
+    } else if (needed <= answer.base() && leader != null) {
+      out.send(new Outgoing(leader, new SnapshotWanted(log.promised(), needed)));
     }
   }
 }

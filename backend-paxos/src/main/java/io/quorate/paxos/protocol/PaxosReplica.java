@@ -214,6 +214,12 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
+  /** Last slot that neither the state machine needs any more, nor an acceptor that it feeds. */
+  private long unneeded(Now now) {
+    Leader leading = leader;
+    return leading == null ? applied : Math.min(applied, leading.livePeersHave(now));
+  }
+
   /** The log names whom to connect to, decided or not. */
   @SuppressWarnings(
       "ReferenceEquality") // asked after each event; an equal one told twice is no harm
@@ -270,7 +276,7 @@ public final class PaxosReplica implements ReplicaCore {
       case OfLeader said -> onLeader(from, said, now, out);
       case ToLeader said -> toLeader(from, said, now, out);
       case Mend question -> supplier.lend(from, question, out);
-      case Mended answer -> mender.onMended(from, answer, applied, now, out);
+      case Mended answer -> mender.onMended(from, answer, unneeded(now), now, out);
       case Recall question -> onRecall(from, question, now, out);
       case Recollection answer -> recovery.onRecollection(from, answer, out);
     }

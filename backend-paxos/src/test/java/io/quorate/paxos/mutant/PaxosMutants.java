@@ -196,4 +196,13 @@ final class PaxosMutants {
     return mutant(
         "forget a ballot that was refused", REPLICA, "proposer.hear(question.ballot());", "");
   }
+
+  /** A leader minds a damaged entry only if its own state machine needs it. */
+  static SourceMutant onlyOwnNeeds() {
+    return mutant(
+        "feed nobody until the next snapshot (rule: Let another lead who has what is needed)",
+        REPLICA,
+        "unneeded(now), now",
+        "applied, now");
+  }
 }

@@ -10,6 +10,7 @@ import io.quorate.paxos.protocol.DecideTest;
 import io.quorate.paxos.protocol.LeaseTest;
 import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposeTest;
+import io.quorate.paxos.story.DamagedLogStoriesTest;
 import io.quorate.paxos.story.MemberStoriesTest;
 import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
@@ -21,6 +22,11 @@ final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            PaxosMutants.onlyOwnNeeds(),
+            DamagedLogStoriesTest.class,
+            "aLeaderThatCannotFeedLetsAnotherLead",
+            "the newcomer is fed"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             CompactionTest.class,

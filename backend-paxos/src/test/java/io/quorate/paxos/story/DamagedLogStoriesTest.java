@@ -9,6 +9,7 @@ import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.PaxosConfig.Pipeline;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -79,5 +80,10 @@ public final class DamagedLogStoriesTest {
     s.cluster().nodes().forEach(s::restart);
     s.puts(2, 5, 100);
     checkMended(s);
+  }
+
+  @Test
+  public void aLeaderThatCannotFeedLetsAnotherLead() {
+    DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(group());
   }
 }

@@ -61,8 +61,8 @@ final class Damage {
     lender.onFetch(from, question, loadId, out);
   }
 
-  void onReply(NodeId from, FetchReply reply, long applied, Now now, Effects out) {
-    mender.onReply(from, reply, applied, now, out);
+  void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
+    mender.onReply(from, reply, unneeded, now, out);
   }
 
   /** False if the load was for something else. */

@@ -226,6 +226,14 @@ public final class RaftReplica implements ReplicaCore {
     }
   }
 
+  /** Last slot that neither the state machine needs any more, nor a follower that it feeds. */
+  private long unneeded(Now now) {
+    Leadership leading = leadership;
+    return leading == null
+        ? applied
+        : Math.min(applied, leading.replicator().liveFollowersHave(liveNanos, now));
+  }
+
   private void onTick(Now now, Effects out) {
     Leadership leading = leadership;
     if (leading != null) {
@@ -350,7 +358,7 @@ public final class RaftReplica implements ReplicaCore {
           out.trace(new Trace.Ignored(from, notice.name(), "that term is known by now"));
       case ToLeader told -> toLeader(from, told, now, out);
       case FetchEntries ask -> damage.onFetch(from, ask, nextLoadId(), out);
-      case FetchReply reply -> damage.onReply(from, reply, applied, now, out);
+      case FetchReply reply -> damage.onReply(from, reply, unneeded(now), now, out);
       case TermQuery question -> throw new AssertionError("answered before terms are compared");
       case TermReply reply -> {
         headRepair.onTerm(from, reply, out);

@@ -344,4 +344,11 @@ final class RaftMutants {
                 + " heard)")
         .replace(RAFT, ELECTIONS, "return !question.transfer()", "return false");
   }
+
+  /** A leader minds a damaged entry only if its own state machine needs it. */
+  static SourceMutant onlyOwnNeeds() {
+    return SourceMutant.named(
+            "feed nobody until the next snapshot (rule: Let another lead who has what is needed)")
+        .replace(RAFT, REPLICA, "unneeded(now), now", "applied, now");
+  }
 }

@@ -8,6 +8,7 @@ import io.quorate.raft.protocol.CommittedBeforeTest;
 import io.quorate.raft.protocol.MemberChangeTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.SnapshotTest;
+import io.quorate.raft.story.DamagedLogStoriesTest;
 import io.quorate.raft.story.ForgetfulMemberStoriesTest;
 import io.quorate.raft.story.FullDiskStoriesTest;
 import io.quorate.raft.story.LostMemoryStoriesTest;
@@ -27,6 +28,11 @@ final class RaftMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            RaftMutants.onlyOwnNeeds(),
+            DamagedLogStoriesTest.class,
+            "aLeaderThatCannotFeedLetsAnotherLead",
+            "the newcomer is fed"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             SnapshotTest.class,

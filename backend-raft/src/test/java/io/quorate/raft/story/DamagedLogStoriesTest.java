@@ -8,6 +8,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
@@ -18,7 +19,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Entries rot on the disks of replicas; whoever has them whole gives them back. */
-final class DamagedLogStoriesTest {
+public final class DamagedLogStoriesTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 
   /** Memory holds next to nothing of the log, so that the disk is read. */
@@ -151,6 +152,16 @@ final class DamagedLogStoriesTest {
     s.restart(follower);
     checkMended(s);
     assertThat(s.count("snapshot.installed")).isPositive();
+  }
+
+  @Test
+  public void aLeaderThatCannotFeedLetsAnotherLead() {
+    RaftConfig config =
+        RaftConfig.defaults()
+            .with(new RaftConfig.Pipeline(4_000, 8, 64_000, 32, 1 << 20, 1_000))
+            .with(new RaftConfig.Snapshots(1 << 16, 0, 0));
+    DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(
+        Scenario.of(RaftWorlds.with(config)).limits(limits(1 << 30, Duration.ZERO)).start());
   }
 
   @Test // nobody else has it, and all say so: it was never committed

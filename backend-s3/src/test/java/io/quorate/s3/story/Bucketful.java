@@ -3,10 +3,8 @@
 package io.quorate.s3.story;
 
 import io.quorate.api.GroupId;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.CorruptObject;
 import io.quorate.s3.layout.ObjectKeys;
@@ -207,7 +205,7 @@ final class Bucketful {
   /** Lets the leader take a snapshot; does not wait. */
   void askForSnapshot() {
     SimNode leader = scenario.leader();
-    leader.ask(door -> door.admin(new AdminCommand.TakeSnapshot(), new Ignore(), 0));
+    leader.order(new AdminCommand.TakeSnapshot());
   }
 
   long snapshotSlot() {
@@ -231,17 +229,6 @@ final class Bucketful {
   void transfer(@Nullable SimNode target) {
     SimNode leader = scenario.leader();
     AdminCommand command = new AdminCommand.TransferLeadership(target == null ? null : target.id());
-    leader.ask(door -> door.admin(command, new Ignore(), 0));
-  }
-
-  static final class Ignore implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {}
-
-    @Override
-    public void refused(long tag, Refusal refusal) {}
-
-    @Override
-    public void flush() {}
+    leader.order(command);
   }
 }

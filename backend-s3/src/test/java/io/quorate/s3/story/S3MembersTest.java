@@ -113,7 +113,7 @@ public final class S3MembersTest {
     Bucketful b = start();
     Scenario s = b.scenario();
     SimNode going = s.follower(1);
-    going.ask(door -> door.admin(new AdminCommand.Leave(), new Bucketful.Ignore(), 0));
+    going.order(new AdminCommand.Leave());
     s.until(
         () -> b.bucket().get(b.keys().node(going.id())) == null, SOON, "it has signed itself off");
     going.retire();

@@ -9,11 +9,14 @@ import io.quorate.core.members.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.EffectHost;
+import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.Replica;
@@ -520,6 +523,22 @@ public final class SimNode implements VirtualHost.Machine {
   /** Asks the replica for something that no client could; false if nobody is there. */
   public boolean ask(Consumer<ReplicaDoor> call) {
     return enter(call);
+  }
+
+  /** An operator's command, whose answer nobody waits for. */
+  public void order(AdminCommand command) {
+    enter(door -> door.admin(command, new Unheard(), 0));
+  }
+
+  private static final class Unheard implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {}
+
+    @Override
+    public void refused(long tag, Refusal refusal) {}
+
+    @Override
+    public void flush() {}
   }
 
   void connect(ServerCalls connection) {

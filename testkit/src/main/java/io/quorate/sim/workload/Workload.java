@@ -7,9 +7,7 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
@@ -220,21 +218,9 @@ public final class Workload implements Work {
             SimNode leader = group.leader();
             node = leader == null ? node : leader;
           }
-          node.ask(door -> door.admin(command, new Ignore(), 0));
+          node.order(command);
           operate();
         });
-  }
-
-  /** The operator does not care. */
-  private static final class Ignore implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {}
-
-    @Override
-    public void refused(long tag, Refusal refusal) {}
-
-    @Override
-    public void flush() {}
   }
 
   /** State machines are made before the ledger is. */

@@ -123,9 +123,9 @@ public final class LogMender {
   /**
    * Takes what a peer has, and notes what it says of the rest.
    *
-   * @param applied last slot that the state machine has applied
+   * @param unneeded last slot that neither the state machine nor a follower needs from this log
    */
-  public void onReply(NodeId from, FetchReply reply, long applied, Now now, Effects out) {
+  public void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
     int mended = 0;
     for (Entry entry : reply.entries()) {
       if (log.repair(entry)) {
@@ -150,25 +150,25 @@ public final class LogMender {
     }
     for (FaultySlot compacted : reply.compacted()) {
       if (log.faulty().has(compacted)) {
-        onCompacted(from, compacted, applied, out);
+        onCompacted(from, compacted, unneeded, out);
       }
     }
   }
 
   /** An entry is part of a snapshot elsewhere, so it is committed; its bytes may be gone. */
-  private void onCompacted(NodeId from, FaultySlot slot, long applied, Effects out) {
+  private void onCompacted(NodeId from, FaultySlot slot, long unneeded, Effects out) {
     SnapshotRef own = compaction.newest();
     if (own != null && own.slot() >= slot.slot()) {
       log.compactThrough(new LogBase(slot.slot(), slot.epoch(), slot.hash()));
-    } else if (slot.slot() > applied) {
+    } else if (slot.slot() > unneeded) {
       NodeId leader = state.leader();
       if (state.phase() == Phase.LEADER) {
-        successor = from;
+        successor = from; // Rule: Let another lead who has what is needed.
       } else if (leader != null) {
         out.send(new Outgoing(leader, new SnapshotWanted(log.term(), slot.slot())));
       }
     }
-    // Else it is applied here, and the next snapshot of our own stands for it.
+    // Else nobody waits for it, and the next snapshot of our own stands for it.
   }
 
   /** Prepares to give up the lowest entry that cannot have been committed. */
