@@ -52,8 +52,13 @@ public final class BallotRules implements ProtocolInvariant {
     decidesAlone = acceptQuorum == 1;
   }
 
+  /** A replica on an old copy of its disk is not watched: only its receivers show what it says. */
   @Override
-  public void onEvent(NodeId node, Event event) {}
+  public void onEvent(NodeId node, Event event) {
+    if (event instanceof Event.Received heard && heard.message() instanceof Accepted answer) {
+      through.merge(heard.from(), answer.through(), Math::max);
+    }
+  }
 
   @Override
   public void onLeave(NodeId from, NodeId to, ProtocolMessage message) {
@@ -104,8 +109,8 @@ public final class BallotRules implements ProtocolInvariant {
     for (NodeId voter : Configuration.decode(change.body()).voters()) {
       if (!voter.equals(leader)) {
         helped |= accepted.getOrDefault(voter, new TreeMap<>()).containsKey(change.slot());
-        whole |= through.getOrDefault(voter, 0L) >= change.slot();
       }
+      whole |= through.getOrDefault(voter, 0L) >= change.slot();
     }
     Check.that(
         whole || !helped, "of the voters of %s only %s has the log before it", change, leader);

@@ -4,11 +4,15 @@ package io.quorate.paxos.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole groups under seeded faults. A seed that fails here becomes a story before it is mended. */
 final class PaxosSeedsTest implements SwarmContract {
@@ -48,5 +52,24 @@ final class PaxosSeedsTest implements SwarmContract {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 12))
         .containsKeys("members.joint", "members.leader leaves");
+  }
+
+  /** Flexible Paxos. No disk is lost here: two copies bear the loss of one, not of a minority. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4})
+  void fiveStayRightWithAnotherQuorumThanAMajority(int acceptQuorum) {
+    Simulation flexible =
+        Simulation.of(PaxosWorlds.with(PaxosConfig.defaults().withAcceptQuorum(acceptQuorum)))
+            .nodes(5)
+            .time(Duration.ofSeconds(10))
+            .faults("crash,pause,partition,flap,clog,loss,reset,takeover,members");
+    assertThat(SwarmContract.staysRight(flexible, 1, 2)).containsKey("leader.elected");
+  }
+
+  /** A check took a voter for one with a gap, because it did not watch who had an old disk. */
+  @Test
+  void aVoterOnAnOldCopyOfItsDiskHelpsToChangeTheMembers() {
+    SimResult result = SWARM.time(Duration.ofSeconds(60)).seed(91383).run();
+    assertThat(result.failure()).as(result.report()).isNull();
   }
 }
