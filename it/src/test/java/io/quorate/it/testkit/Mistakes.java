@@ -31,8 +31,18 @@ final class Mistakes {
   static final class KeepsTheClock extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      items.put("last change", (int) System.currentTimeMillis());
+      // Not a cast, which is negative for 25 days in 50 and would break the invariant instead.
+      items.put("last change", Math.floorMod(System.currentTimeMillis(), 1_000_000_000));
       return super.apply(command, context);
+    }
+  }
+
+  /** Answers depend on a clock that shows another time whenever it is read. */
+  static final class ReadsAFineClock extends Stock {
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      super.apply(command, context);
+      return bytes("done at " + System.nanoTime());
     }
   }
 

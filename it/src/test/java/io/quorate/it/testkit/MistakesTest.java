@@ -44,6 +44,7 @@ final class MistakesTest {
     return Stream.of(
         mistake(Mistakes.ReadsTheClock::new, Cause.CLOCK),
         mistake(Mistakes.KeepsTheClock::new, Cause.CLOCK),
+        mistake(Mistakes.ReadsAFineClock::new, Cause.CHANCE),
         mistake(Mistakes.DrawsLots::new, Cause.CHANCE),
         mistake(Mistakes.SharesAField::new, Cause.CHANCE),
         mistake(Mistakes.ListsByIdentity::new, Cause.ORDER),

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.machine;
 
+import io.quorate.api.statemachine.StateMachine;
 import java.util.List;
 
 /**
@@ -20,4 +21,10 @@ record Applied(
     long timeNanos,
     byte[] command,
     CommandOutcome outcome,
-    List<Boolean> cancelled) {}
+    List<Boolean> cancelled) {
+
+  /** Applies it once more. */
+  CommandOutcome again(StateMachine machine) {
+    return ReplayContext.again(this).apply(machine, command.clone());
+  }
+}

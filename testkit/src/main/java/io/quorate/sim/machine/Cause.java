@@ -8,8 +8,9 @@ public enum Cause {
   CLOCK("it reads a clock; take the time from context.time()"),
   /** Differs at once. */
   CHANCE(
-      "it depends on chance, System.nanoTime(), the identity of objects or a static field; draw"
-          + " from context.random(), and keep all state in fields of the state machine"),
+      "it depends on chance, a fine clock such as Instant.now(), the identity of objects or a"
+          + " static field; draw from context.random(), take the time from context.time(), and"
+          + " keep all state in fields of the state machine"),
   /** The same in another order. */
   ORDER("it depends on the order of a HashMap or HashSet; use a TreeMap or a LinkedHashMap"),
   /** Enum constants have other hash codes in another JVM. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,7 @@ final class Examination {
   /** Classes are loaded anew for some of the first ones only, which takes a while. */
   private static final int ANEW_MAX = 128;
 
-  private static final int TRIES_MIN = 16;
-
-  /** Longer than a clock of milliseconds takes to move on. */
-  private static final long CLOCK_STEP_NANOS = 3_000_000;
+  private static final int QUERIES_TRIED = 16;
 
   private final Supplier<? extends StateMachine> kind;
   private final MachineLog log;
@@ -40,7 +38,13 @@ final class Examination {
 
   /** What is wrong with the state machine; null if nothing is found. */
   static @Nullable Finding of(Supplier<? extends StateMachine> kind, MachineLog log) {
-    return new Examination(kind, log).run();
+    return of(kind, log, System::currentTimeMillis);
+  }
+
+  /** The same for a state machine that may read this clock. */
+  static @Nullable Finding of(
+      Supplier<? extends StateMachine> kind, MachineLog log, LongSupplier millis) {
+    return new Examination(kind, log).run(new Repetition(millis));
   }
 
   /**
@@ -54,7 +58,7 @@ final class Examination {
   private @Nullable String compareAnswers() {
     StateMachine model = kind.get();
     for (Applied applied : log.commands()) {
-      CommandOutcome outcome = ReplayContext.again(applied).apply(model, applied.command().clone());
+      CommandOutcome outcome = applied.again(model);
       String difference = applied.outcome().difference(outcome);
       if (difference != null) {
         return "applied once more, another " + difference + " came of " + log.text(applied);
@@ -70,11 +74,8 @@ final class Examination {
     return null;
   }
 
-  private @Nullable Finding run() {
-    long begin = System.nanoTime();
-    while (System.nanoTime() - begin < CLOCK_STEP_NANOS) {
-      Thread.onSpinWait(); // a clock that was read in the run must show another time
-    }
+  private @Nullable Finding run(Repetition repetition) {
+    repetition.awaitAnotherTime(); // than the run saw
     StateMachine model = kind.get();
     StateMachine used = kind.get();
     byte[] before = States.of(model);
@@ -92,22 +93,28 @@ final class Examination {
         captured.close();
         return finding;
       }
-      Reached first = reach(model, applied);
+      // The copy first: a clock that moves before the model's turn then sets later copies apart,
+      // too.
+      Reached ofCopy = Reached.by(copy, applied);
+      Reached ofModel = Reached.by(model, applied);
       if (!Arrays.equals(before, States.written(captured))) {
         return new Finding(Cause.LIVE_VIEW, "a snapshot from before " + log.text(applied));
       }
       if (last != null && last.resultHasChanged()) {
         return new Finding(Cause.RESULT, "an earlier result, by " + log.text(applied));
       }
-      finding = compareCopies(first, reach(copy, applied), before, used, applied);
-      if (finding == null) {
-        finding = ask(model, first.state(), applied);
+      finding = compareCopies(ofModel, ofCopy, before, used, applied);
+      if (finding != null) {
+        byte[] state = before;
+        Cause cause = repetition.cause(() -> restored(kind.get(), state), applied, ofCopy);
+        return cause == null ? finding : new Finding(cause, finding.what());
       }
+      finding = ask(model, ofModel.state(), applied);
       if (finding != null) {
         return finding;
       }
-      before = first.state();
-      last = first;
+      before = ofModel.state();
+      last = ofModel;
     }
     return loadAnew();
   }
@@ -116,54 +123,28 @@ final class Examination {
   private byte[] end() {
     StateMachine model = kind.get();
     for (Applied applied : log.commands()) {
-      ReplayContext.again(applied).apply(model, applied.command().clone());
+      applied.again(model);
     }
     return States.of(model);
   }
 
   private @Nullable Finding compareCopies(
-      Reached first, Reached second, byte[] before, StateMachine used, Applied applied) {
-    Finding finding = compare(first, second, Cause.SNAPSHOT, applied);
+      Reached ofModel, Reached ofCopy, byte[] before, StateMachine used, Applied applied) {
+    Finding finding = compare(ofModel, ofCopy, Cause.SNAPSHOT, applied);
     if (finding == null) {
-      finding = compare(second, reach(used, applied), Cause.LEFTOVERS, applied);
+      finding = compare(ofCopy, Reached.by(used, applied), Cause.LEFTOVERS, applied);
     }
-    if (finding == null) {
-      String difference = applied.outcome().difference(first.outcome());
-      Integer then = log.stateAt(applied.index());
-      if (difference == null && then != null && then != Arrays.hashCode(first.state())) {
-        difference = "state";
-      }
-      if (difference != null) {
-        finding = finding(changedByQuery(before) ? Cause.QUERY : Cause.CLOCK, difference, applied);
-      }
-    }
-    if (finding == null || finding.cause() == Cause.ORDER) {
+    if (finding != null) {
       return finding;
     }
-    Cause restless = restless(before, applied);
-    return restless == null ? finding : new Finding(restless, finding.what());
-  }
-
-  /**
-   * Why equal copies do not always come to the same; null if they do. What a clock gives changes
-   * now and then, what chance gives nearly each time.
-   */
-  private @Nullable Cause restless(byte[] before, Applied applied) {
-    long begin = System.nanoTime();
-    int changes = 0;
-    int tries = 0;
-    Reached last = reach(restored(kind.get(), before), applied);
-    while (tries < TRIES_MIN || System.nanoTime() - begin < CLOCK_STEP_NANOS) {
-      Reached next = reach(restored(kind.get(), before), applied);
-      Finding change = compare(last, next, Cause.CHANCE, applied);
-      if (change != null && change.cause() == Cause.ORDER) {
-        return Cause.ORDER;
-      }
-      changes += change == null ? 0 : 1;
-      tries++;
-      last = next;
+    String difference = applied.outcome().difference(ofModel.outcome());
+    Integer then = log.stateAt(applied.index());
+    if (difference == null && then != null && then != Arrays.hashCode(ofModel.state())) {
+      difference = "state";
     }
-    return changes == 0 ? null : changes > tries / 2 ? Cause.CHANCE : Cause.CLOCK;
+    return difference == null
+        ? null
+        : finding(changedByQuery(before) ? Cause.QUERY : Cause.CLOCK, difference, applied);
   }
 
   /** Whether one of the first queries leaves another state behind. */
@@ -171,7 +152,7 @@ final class Examination {
     StateMachine machine = restored(kind.get(), state);
     byte[] before = States.of(machine);
     return log.questions().stream()
-        .limit(TRIES_MIN)
+        .limit(QUERIES_TRIED)
         .anyMatch(question -> {
           machine.query(question.query().clone(), question);
           return !Arrays.equals(before, States.of(machine));
@@ -189,19 +170,6 @@ final class Examination {
     return null;
   }
 
-  /** What a command came to, and the state behind it. */
-  private record Reached(CommandOutcome outcome, byte @Nullable [] resultThen, byte[] state) {
-    boolean resultHasChanged() {
-      return !Arrays.equals(outcome.result(), resultThen);
-    }
-  }
-
-  private static Reached reach(StateMachine machine, Applied applied) {
-    CommandOutcome outcome = ReplayContext.again(applied).apply(machine, applied.command().clone());
-    byte[] result = outcome.result();
-    return new Reached(outcome, result == null ? null : result.clone(), States.of(machine));
-  }
-
   private static StateMachine restored(StateMachine machine, byte[] state) {
     States.restore(machine, state);
     return machine;
@@ -216,19 +184,10 @@ final class Examination {
   }
 
   private @Nullable Finding compare(Reached one, Reached other, Cause cause, Applied applied) {
-    String difference = one.outcome().difference(other.outcome());
-    if (difference == null && !Arrays.equals(one.state(), other.state())) {
-      difference = "state";
-    }
-    if (difference == null) {
-      return null;
-    }
-    byte[] result = one.outcome().result();
-    byte[] otherResult = other.outcome().result();
-    boolean reordered =
-        States.areReordered(one.state(), other.state())
-            || (result != null && otherResult != null && States.areReordered(result, otherResult));
-    return finding(reordered ? Cause.ORDER : cause, difference, applied);
+    String difference = one.difference(other);
+    return difference == null
+        ? null
+        : finding(one.isReordered(other) ? Cause.ORDER : cause, difference, applied);
   }
 
   private Finding finding(Cause cause, String difference, Applied applied) {
@@ -245,7 +204,7 @@ final class Examination {
         break;
       }
       try {
-        ReplayContext.again(applied).apply(audited, applied.command().clone());
+        applied.again(audited);
       } catch (AssertionError e) {
         return new Finding(Cause.ORDER_OF_ENUMS, String.valueOf(e.getMessage()));
       }

@@ -1,0 +1,145 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.world.World;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cause that is named does not depend on where the clock moves or the thread is held up. */
+final class ExaminationTest {
+  /** More readings of the clock than an examination of one command makes. */
+  private static final int READINGS = 200;
+
+  /** Moves on once in {@link #READINGS} readings, and jumps at one of them, as after a pause. */
+  private static final class Clock implements LongSupplier {
+    private final int jumpAt;
+    private final long jump;
+    private int readings;
+
+    Clock(int jumpAt, long jump) {
+      this.jumpAt = jumpAt;
+      this.jump = jump;
+    }
+
+    @Override
+    public long getAsLong() {
+      readings++;
+      return 11 + readings / READINGS + (readings > jumpAt ? jump : 0);
+    }
+  }
+
+  /** Keeps the number that it was last given from outside. */
+  private static final class Keeps implements StateMachine {
+    private final LongSupplier outside;
+    private byte[] kept = {};
+
+    Keeps(LongSupplier outside) {
+      this.outside = outside;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      kept = Long.toString(outside.getAsLong()).getBytes(StandardCharsets.UTF_8);
+      return kept.clone();
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return kept.clone();
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      byte[] captured = kept;
+      return out -> out.write(captured);
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      kept = in.readAllBytes();
+    }
+  }
+
+  /** From 12 a jump of 9 leads to the same digits in another order. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 9, 5_000})
+  void aClockIsNamedWhereverItJumps(long jump) {
+    for (int at = 0; at < 3 * READINGS; at++) {
+      Clock clock = new Clock(at, jump);
+      assertThat(cause(() -> new Keeps(clock), clock)).as("jump at %d", at).isEqualTo(Cause.CLOCK);
+    }
+  }
+
+  @Test
+  void aClockOfSecondsIsNamedIfItMovesBetweenTheCopies() {
+    for (int at = 1; at <= 4; at++) {
+      PrimitiveIterator.OfLong seconds =
+          LongStream.concat(LongStream.generate(() -> 7).limit(at), LongStream.generate(() -> 8))
+              .iterator();
+      assertThat(cause(() -> new Keeps(seconds::nextLong), new Clock(0, 0)))
+          .as("the next second after %d commands", at)
+          .isEqualTo(Cause.CLOCK);
+    }
+  }
+
+  @Test
+  void chanceIsNamedWhereverTheClockJumps() {
+    for (int at = 0; at < 3 * READINGS; at++) {
+      PrimitiveIterator.OfLong lots = LongStream.range(0, Long.MAX_VALUE).iterator();
+      assertThat(cause(() -> new Keeps(lots::nextLong), new Clock(at, 9)))
+          .as("jump at %d", at)
+          .isEqualTo(Cause.CHANCE);
+    }
+  }
+
+  @Test
+  void lotsThatHappenToHaveTheSameDigitsAreNoHashTable() {
+    PrimitiveIterator.OfLong lots =
+        LongStream.concat(LongStream.of(1, 2, 12, 21, 34, 43), LongStream.range(50, 1_000))
+            .iterator();
+    assertThat(cause(() -> new Keeps(lots::nextLong), new Clock(0, 0))).isEqualTo(Cause.CHANCE);
+  }
+
+  @Test
+  void aClockThatIsNeverTheSameTwiceGetsTheAdviceForBoth() {
+    PrimitiveIterator.OfLong fine = LongStream.range(0, Long.MAX_VALUE).iterator();
+    assertThat(cause(() -> new Keeps(fine::nextLong), fine::nextLong).text())
+        .contains("context.time()", "context.random()");
+  }
+
+  @Test
+  void aClockThatStandsStillIsNotWaitedFor() {
+    Supplier<StateMachine> sound = () -> new Keeps(() -> 7);
+    assertThat(Examination.of(sound, oneCommand(sound), () -> 0)).isNull();
+  }
+
+  private static Cause cause(Supplier<StateMachine> kind, LongSupplier clock) {
+    return Examination.of(kind, oneCommand(kind), clock).cause();
+  }
+
+  private static MachineLog oneCommand(Supplier<StateMachine> kind) {
+    byte[] command = {1};
+    CommandOutcome outcome =
+        new CommandOutcome(new TestContext().apply(kind.get(), command), null, List.of());
+    MachineLog log = new MachineLog(new World(1, 1, new TraceLog(false)), Words.BYTES);
+    log.onApplied(NodeId.of("n1"), new Applied(1, 1, 0, command, outcome, List.of()), null);
+    return log;
+  }
+}
