@@ -22,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +42,7 @@ final class ReplicaGroup implements ContenderGroup {
   private final Links links;
   private final GroupSetup setup;
   private final Contender contender;
+  private final Waiting waiting;
 
   /** Those that run, by member, from 1. */
   private final SortedMap<Integer, Replica> replicas =
@@ -71,6 +71,7 @@ final class ReplicaGroup implements ContenderGroup {
     this.links = links;
     this.setup = setup;
     this.contender = contender;
+    this.waiting = new Waiting(setup.contender(), this::check, System::nanoTime);
     try {
       for (int node = 1; node <= setup.ports().size(); node++) {
         replicas.put(
@@ -232,9 +233,9 @@ final class ReplicaGroup implements ContenderGroup {
 
   @Override
   public String awaitLeader() {
-    await("no replica became leader", START_NANOS, () -> leader() != 0);
+    waiting.until("no replica became leader", START_NANOS, () -> leader() != 0);
     // A linearizable read succeeds only once the leader serves.
-    await("the leader does not serve", START_NANOS, this::serves);
+    waiting.until("the leader does not serve", START_NANOS, this::serves);
     int leader = leader();
     return leader == 0 ? "nobody" : "n" + leader;
   }
@@ -273,7 +274,7 @@ final class ReplicaGroup implements ContenderGroup {
       endpoint.setFaults(ALL_THROTTLED);
       return "503 to every request";
     }
-    await("no replica leads", PATIENCE_NANOS, () -> leader() != 0);
+    waiting.until("no replica leads", PATIENCE_NANOS, () -> leader() != 0);
     struck = leader();
     Replica replica = replicas.get(struck);
     if (replica == null) {
@@ -340,11 +341,11 @@ final class ReplicaGroup implements ContenderGroup {
   public boolean statesAgree() {
     for (Map.Entry<Integer, Replica> each : running()) {
       // What every replica has applied includes what the leader has applied now.
-      long applied = highestApplied();
-      await(
-          "n" + each.getKey() + " did not catch up",
-          PATIENCE_NANOS,
-          () -> each.getValue().status().applied() >= applied);
+      waiting.untilApplied(
+          "n" + each.getKey(),
+          () -> each.getValue().status().applied(),
+          highestApplied(),
+          PATIENCE_NANOS);
     }
     byte[] first = null;
     for (Map.Entry<Integer, Replica> each : running()) {
@@ -359,28 +360,6 @@ final class ReplicaGroup implements ContenderGroup {
 
   private long highestApplied() {
     return running().stream().mapToLong(each -> each.getValue().status().applied()).max().orElse(0);
-  }
-
-  private void await(String otherwise, long nanosMax, BooleanSupplier condition) {
-    long end = System.nanoTime() + nanosMax;
-    while (!condition.getAsBoolean()) {
-      check();
-      if (System.nanoTime() > end) {
-        throw new ContenderFailure(
-            setup.contender()
-                + ": "
-                + otherwise
-                + " within "
-                + TimeUnit.NANOSECONDS.toSeconds(nanosMax)
-                + " s");
-      }
-      try {
-        TimeUnit.MILLISECONDS.sleep(5);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while waiting", e);
-      }
-    }
   }
 
   private void stopReplicas() {
