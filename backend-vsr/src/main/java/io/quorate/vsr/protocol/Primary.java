@@ -134,7 +134,7 @@ final class Primary {
     }
     advanceCommit(now, out);
     heartbeatAtNanos = now.monotonicNanos() + heartbeatNanos;
-    beginRound(now, out);
+    beginRound(0, now, out);
     openIfReady(now, out);
   }
 
@@ -153,18 +153,17 @@ final class Primary {
     }
     if (!open && (clock.synchronised(now) || now.monotonicNanos() >= openAtNanos)) {
       open = true;
-      prepare(
-          Entry.control(
-              EntryKind.TAKEOVER,
-              log.last() + 1,
-              log.view(),
-              log.nextIndex(),
-              clock.stamp(log.timeFloorNanos(), now),
-              log.lastHash(),
-              new byte[0]),
-          out);
-      advanceCommit(now, out);
+      prepareControl(EntryKind.TAKEOVER, new byte[0], now, out);
     }
+  }
+
+  /** An op of the protocol itself, without commands. */
+  private void prepareControl(EntryKind kind, byte[] payload, Now now, Effects out) {
+    long time = clock.stamp(log.timeFloorNanos(), now);
+    long op = log.last() + 1;
+    prepare(
+        Entry.control(kind, op, log.view(), log.nextIndex(), time, log.lastHash(), payload), out);
+    advanceCommit(now, out);
   }
 
   private void prepare(Entry entry, Effects out) {
@@ -289,9 +288,7 @@ final class Primary {
       // From now on commit is not behind what earlier primaries acknowledged.
       // Rule: Commit what was inherited before reading.
       rounds.becomeServable();
-      if (rounds.wantsRound()) {
-        beginRound(now, out);
-      }
+      beginRoundIfWanted(now, out);
     }
   }
 
@@ -311,9 +308,7 @@ final class Primary {
   /** An operator wants other members (VRR §7). */
   void onChangeMembers(long requestId, ChangeRequest wanted, Now now, Effects out) {
     peers.look(now);
-    boolean ready =
-        !handover.isRunning() && open && rounds.isServable() && log.nextVoters() == null;
-    Refusal refused = members.refusal(wanted, ready);
+    Refusal refused = members.refusal(wanted, mayChangeMembers());
     if (refused == null) {
       refused = misfit(ChangeRules.begun(group.configuration(), wanted.change()));
     }
@@ -322,6 +317,10 @@ final class Primary {
       return;
     }
     configure(members.begin(requestId, wanted), now, out);
+  }
+
+  private boolean mayChangeMembers() {
+    return !handover.isRunning() && open && rounds.isServable() && log.nextVoters() == null;
   }
 
   /** Quorums that are set by hand fit groups of one size only. */
@@ -338,9 +337,7 @@ final class Primary {
   /** Takes a change of the members further, if it may go on. */
   private void advanceMembers(Now now, Effects out) {
     peers.look(now);
-    boolean ready =
-        !handover.isRunning() && open && rounds.isServable() && log.nextVoters() == null;
-    Configuration joint = ready ? members.next() : null;
+    Configuration joint = mayChangeMembers() ? members.next() : null;
     if (joint == null) {
       return;
     }
@@ -358,17 +355,7 @@ final class Primary {
 
   private void configure(Configuration next, Now now, Effects out) {
     out.trace(new Trace.Noted("vsr §7 members", "to be: " + next));
-    prepare(
-        Entry.control(
-            EntryKind.CONFIGURATION,
-            log.last() + 1,
-            log.view(),
-            log.nextIndex(),
-            clock.stamp(log.timeFloorNanos(), now),
-            log.lastHash(),
-            next.encode()),
-        out);
-    advanceCommit(now, out);
+    prepareControl(EntryKind.CONFIGURATION, next.encode(), now, out);
   }
 
   /** Learners have come or gone, while the voters are the same. */
@@ -418,8 +405,10 @@ final class Primary {
         && peers.areCurrent(rounds.round(), now);
   }
 
-  private void beginRound(Now now, Effects out) {
-    beginRound(0, now, out);
+  private void beginRoundIfWanted(Now now, Effects out) {
+    if (rounds.wantsRound()) {
+      beginRound(0, now, out);
+    }
   }
 
   private void beginRound(long pauseNanos, Now now, Effects out) {
@@ -430,24 +419,18 @@ final class Primary {
 
   private void advanceRound(Now now, Effects out) {
     rounds.confirm(peers.roundReached(rounds.round()), out);
-    if (rounds.wantsRound()) {
-      beginRound(now, out);
-    }
+    beginRoundIfWanted(now, out);
   }
 
   void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
     rounds.onRead(readId, consistency, log.commit(), now.monotonicNanos(), out);
-    if (rounds.wantsRound()) {
-      beginRound(now, out);
-    }
+    beginRoundIfWanted(now, out);
   }
 
   void onReadIndex(NodeId from, ReadIndex question, Now now, Effects out) {
     peers.get(from).heard(now.monotonicNanos());
     rounds.addAsked(from, question.requestId());
-    if (rounds.wantsRound()) {
-      beginRound(now, out);
-    }
+    beginRoundIfWanted(now, out);
   }
 
   /** A backup lacks ops. */
@@ -574,8 +557,8 @@ final class Primary {
     }
     checkpoints.compact(signs.quorumCheckpoint(), snapshots.pinned(peers::match, diskFull), out);
     if (wantedView() == 0) {
-      beginRound(
-          pauseNanos, now, out); // else backups would take back the votes that were asked of them
+      // Else backups would take back the votes that were asked of them.
+      beginRound(pauseNanos, now, out);
       snapshots.tick(now, out);
       advanceMembers(now, out);
     }

@@ -350,8 +350,8 @@ final class VsrMutants {
         .replace(
             VSR,
             PRIMARY,
-            "open && rounds.isServable() && log.nextVoters() == null;\n    Refusal",
-            "open && log.nextVoters() == null;\n    Refusal");
+            "open && rounds.isServable() && log.nextVoters() == null;",
+            "open && log.nextVoters() == null;");
   }
 
   /** VRR §7: the old voters go on after the op that names other ones. */

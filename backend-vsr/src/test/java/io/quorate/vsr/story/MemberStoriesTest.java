@@ -29,10 +29,7 @@ public final class MemberStoriesTest implements MemberStories {
     SimNode old = s.leader();
     SimNode gone = s.follower(1);
     SimNode stays = s.follower(2);
-    s.happens("replace " + gone.id() + " n4");
-    SimNode joins = s.cluster().node(NodeId.of("n4"));
-    long before = s.count("members.other voters proposed");
-    s.until(() -> s.count("members.other voters proposed") > before, SOON, "n4 is to vote");
+    SimNode joins = proposeInPlaceOf(gone, s);
     // Those who stay get no more than that, and are heard only when something could follow it.
     for (SimNode node : List.of(stays, joins)) {
       s.cutOneWay(old, node);
@@ -55,10 +52,7 @@ public final class MemberStoriesTest implements MemberStories {
     SimNode old = s.leader();
     SimNode gone = s.follower(1);
     SimNode stays = s.follower(2);
-    s.happens("replace " + gone.id() + " n4");
-    SimNode joins = s.cluster().node(NodeId.of("n4"));
-    long before = s.count("members.other voters proposed");
-    s.until(() -> s.count("members.other voters proposed") > before, SOON, "n4 is to vote");
+    SimNode joins = proposeInPlaceOf(gone, s);
     List.of(gone, stays, joins).forEach(node -> s.cutOneWay(old, node));
     long view = Turns.viewOf(old);
     s.until(() -> Turns.viewOf(old) > view, SOON, "the primary alone knows of the commit");
@@ -71,5 +65,14 @@ public final class MemberStoriesTest implements MemberStories {
     s.until(gone::isGone, SOON, "it has helped to finish the change");
     s.await(s.client(2).put(1, 11));
     s.check();
+  }
+
+  /** Runs until the op is prepared by which a new replica votes for an old one. */
+  private static SimNode proposeInPlaceOf(SimNode gone, Scenario s) {
+    s.happens("replace " + gone.id() + " n4");
+    SimNode joins = s.cluster().node(NodeId.of("n4"));
+    long before = s.count("members.other voters proposed");
+    s.until(() -> s.count("members.other voters proposed") > before, SOON, "n4 is to vote");
+    return joins;
   }
 }
