@@ -93,8 +93,7 @@ final class Examination {
         captured.close();
         return finding;
       }
-      // The copy first: a clock that moves before the model's turn then sets later copies apart,
-      // too.
+      // The copy first: a clock that sets it apart from the model does so from later copies.
       Reached ofCopy = Reached.by(copy, applied);
       Reached ofModel = Reached.by(model, applied);
       if (!Arrays.equals(before, States.written(captured))) {

@@ -41,7 +41,6 @@ final class Repetition {
    * @param earlier what such a copy came to before
    */
   @Nullable Cause cause(Supplier<StateMachine> copies, Applied applied, Reached earlier) {
-    awaitAnotherTime();
     boolean changed = false;
     boolean reordered = false;
     int pairs = 0;
