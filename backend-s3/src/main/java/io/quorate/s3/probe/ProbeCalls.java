@@ -40,6 +40,7 @@ final class ProbeCalls {
   private final Map<String, Long> lastWriteNanos = new HashMap<>();
   private long spacingNanos;
   private int turn;
+  private boolean hasTried;
 
   /** What was seen first since the store answered clearly; null while it does. */
   private @Nullable String trouble;
@@ -97,12 +98,16 @@ final class ProbeCalls {
     return attempts(List.of(request)).get(0);
   }
 
-  /** Makes one attempt at each, all at once, unless the time of the probe is up. */
+  /**
+   * Makes one attempt at each, all at once, unless the time of the probe is up. The first is always
+   * made, so that there is something to report.
+   */
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws NoAnswer {
-    if (System.nanoTime() - startNanos > timeMaxNanos) {
+    if (hasTried && System.nanoTime() - startNanos >= timeMaxNanos) {
       throw new NoAnswer(
           "the time of the probe was up" + (trouble == null ? "" : "; seen: " + trouble), true);
     }
+    hasTried = true;
     return submitted(requests);
   }
 

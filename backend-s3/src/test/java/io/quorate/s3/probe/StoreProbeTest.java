@@ -171,15 +171,10 @@ final class StoreProbeTest {
 
   @Test
   void aProbeThatHeardNothingSaysWhatItSawInstead() {
-    Duration timeMax = Duration.ofMillis(1);
     ObjectStore nobody =
         new ObjectStore() {
           @Override
           public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            long startNanos = System.nanoTime();
-            while (System.nanoTime() - startNanos <= timeMax.toNanos()) {
-              Thread.onSpinWait();
-            }
             listener.onDone(new ObjectResult.Unclear("connection refused"));
           }
 
@@ -190,7 +185,7 @@ final class StoreProbeTest {
         StoreProbe.run(
             nobody,
             "probe/",
-            new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), timeMax),
+            new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ZERO),
             begun -> {});
 
     assertThat(report.refusal("orders"))
