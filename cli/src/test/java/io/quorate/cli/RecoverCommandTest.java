@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,8 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code recover --amnesia}: who may, who may not, and what becomes of it. */
 class RecoverCommandTest {
-  private static final long PATIENCE_NANOS = 30_000_000_000L;
-
   @TempDir private Path folder;
 
   private Path config(String backend, int members) throws IOException {
@@ -134,29 +131,19 @@ class RecoverCommandTest {
       assertThat(run.code()).as(run.err()).isZero();
       group.start(lost);
       QuorateNode back = group.nodes().getOrDefault(lost, primary);
-      List<String> phases = awaitFollowing(back);
-      assertThat(phases).contains("recovering");
-      ReplicaStatus status = back.status().protocol();
-      assertThat(status.lastSlot()).isGreaterThanOrEqualTo(20);
-      assertThat(status.durableSlot()).isEqualTo(status.lastSlot());
+      Await.until("it follows, with all on its disk", () -> hasAll(back.status().protocol()));
+      assertThat(back.status().roles())
+          .extracting(RoleHistory.Moment::change)
+          .filteredOn(change -> change.role() == Role.RECOVERING)
+          .anyMatch(change -> change.reason().contains("its disk was lost"));
     }
   }
 
-  /** Phases that it was seen in until it follows. */
-  private static List<String> awaitFollowing(QuorateNode node) {
-    List<String> phases = new ArrayList<>();
-    long until = System.nanoTime() + PATIENCE_NANOS;
-    while (System.nanoTime() < until) {
-      ReplicaStatus status = node.status().protocol();
-      if (!phases.contains(status.phase())) {
-        phases.add(status.phase());
-      }
-      if (status.role() == Role.FOLLOWER && status.leader() != null && status.durableSlot() > 0) {
-        return phases;
-      }
-      Thread.onSpinWait();
-    }
-    throw new AssertionError("it did not recover: " + node.status().protocol());
+  private static boolean hasAll(ReplicaStatus status) {
+    return status.role() == Role.FOLLOWER
+        && status.leader() != null
+        && status.lastSlot() >= 20
+        && status.durableSlot() == status.lastSlot();
   }
 
   private static void delete(Path path) throws IOException {

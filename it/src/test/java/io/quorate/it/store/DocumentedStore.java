@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ final class DocumentedStore implements AutoCloseable {
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(threads).build();
   private final Map<String, Long> lastWriteNanos = new ConcurrentHashMap<>();
+  private final AtomicInteger pages = new AtomicInteger();
   private volatile boolean restarting;
 
   DocumentedStore(Manner manner) throws IOException {
@@ -106,8 +108,8 @@ final class DocumentedStore implements AutoCloseable {
   }
 
   /** Kubernetes' ingress has such pages: 404 without a backend, 502 and 503 for one that starts. */
-  private static void page(HttpExchange exchange) throws IOException {
-    int status = List.of(404, 502, 503).get((int) (System.nanoTime() >>> 20) % 3);
+  private void page(HttpExchange exchange) throws IOException {
+    int status = List.of(404, 502, 503).get(pages.getAndIncrement() % 3);
     exchange.getResponseHeaders().set("Content-Type", "text/html");
     String text = "<html><head><title>%s</title></head><body>nginx</body></html>".formatted(status);
     answer(exchange, status, text.getBytes(StandardCharsets.UTF_8));
