@@ -114,6 +114,7 @@ final class Leadership {
       Compaction snapshots,
       Patience patience,
       NodeId self,
+      List<NodeId> voted,
       long lastLoadId,
       Now now,
       Effects out) {
@@ -140,6 +141,7 @@ final class Leadership {
     this.handover = new Handover("raft §3.10 transfer", patienceNanos);
     this.replicator =
         new Replicator(config, log, snapshots, rounds, fullDisks, self, lastLoadId, now);
+    replicator.expectAgreement(voted);
     this.members = new MemberSteps(new Ground(), 2L * config.pipeline().batchesInFlightMax());
     this.heardNanos = now.monotonicNanos();
     this.firstSlotOfTerm = log.lastSlot() + 1;

@@ -56,6 +56,7 @@ import io.quorate.raft.protocol.replication.AppendHandler;
 import io.quorate.raft.protocol.replication.Progress;
 import io.quorate.raft.protocol.snapshot.Compaction;
 import io.quorate.raft.protocol.snapshot.SnapshotIntake;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -454,7 +455,7 @@ public final class RaftReplica implements ReplicaCore {
       return;
     }
     completeRepair(now, out);
-    if (elections.onDurable()) {
+    if (elections.onDurable(now)) {
       lead(now, out);
     }
   }
@@ -538,9 +539,10 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private void lead(Now now, Effects out) {
-    elections.lead(out);
+    List<NodeId> voted = elections.lead(out);
     forwardedReads.refuseAll(out);
-    leadership = new Leadership(config, log, compaction, patience, self, lastLoadId, now, out);
+    leadership =
+        new Leadership(config, log, compaction, patience, self, voted, lastLoadId, now, out);
   }
 
   private void endLeadership(Effects out) {

@@ -99,6 +99,18 @@ class ElectionTest {
     assertThat(replica.out().roles.get(replica.out().roles.size() - 1).leader()).isEqualTo(N1);
   }
 
+  /** Nobody is asked before the own vote is durable; the time for their answers begins then. */
+  @Test
+  void aSlowDiskLeavesTheVotersTheirTime() {
+    Fixture replica = Fixture.ofThree().start().tick();
+    replica.receive(N2, new PreVoteReply(0, 1, true));
+    replica.pass(replica.deadlineInNanos() / 1_000_000 - 1).persist();
+    long left = replica.deadlineInNanos();
+    assertThat(left)
+        .isGreaterThanOrEqualTo(RaftConfig.defaults().timing().electionTimeoutMin().toNanos());
+    assertThat(replica.persist().deadlineInNanos()).as("only once").isEqualTo(left);
+  }
+
   /** Paper §5.2: a candidate that cannot win any more does not wait for the rest. */
   @Test
   void majorityOfRefusalsEndsTheElection() {

@@ -206,6 +206,30 @@ class ReplicationTest {
         .isEmpty();
   }
 
+  /** Whoever voted for the leader gets the first commands without a round trip before them. */
+  @Test
+  void votersAreNotProbedFirst() {
+    Fixture leader = Fixture.ofThree().start().lead().forget();
+    leader.propose("a");
+    assertThat(leader.sentTo(N2, Append.class)).extracting(Append::prevSlot).containsExactly(2L);
+    assertThat(leader.sentTo(N3, Append.class)).as("n3 has not voted").isEmpty();
+    assertThat(leader.persist().status().commitSlot()).as("a vote is no acknowledgement").isZero();
+  }
+
+  /** A voter that lacks the last entry gets it with all that follows, after one rejection. */
+  @Test
+  void aVoterThatLagsCostsOneRoundTrip() {
+    Fixture leader = Fixture.ofThree().log(1, 1).start().lead();
+    leader.propose("a");
+    long last = leader.status().lastSlot();
+    leader.forget().receive(N2, new AppendReject(2, 2, 1, 1, 1, 0));
+    leader.receive(N2, new AppendReject(2, last - 1, 1, 1, 1, 0));
+    assertThat(leader.sentTo(N2, Append.class))
+        .singleElement()
+        .extracting(Append::prevSlot, Append::throughSlot)
+        .containsExactly(1L, last);
+  }
+
   /** Equally far followers get the very same message, which is then encoded once. */
   @Test
   void equalFollowersShareTheMessage() {

@@ -42,6 +42,14 @@ final class Ballot {
     }
   }
 
+  List<NodeId> granted() {
+    return List.copyOf(granted);
+  }
+
+  boolean hasGranted(NodeId voter) {
+    return granted.contains(voter);
+  }
+
   boolean won() {
     return configuration.quorumHolds(granted::contains);
   }

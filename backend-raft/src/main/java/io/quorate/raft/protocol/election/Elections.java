@@ -18,6 +18,8 @@ import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.RequestVote;
 import io.quorate.raft.message.RaftMessage.VoteReply;
 import io.quorate.raft.protocol.log.RaftLog;
+import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -382,14 +384,19 @@ public final class Elections {
   }
 
   /**
-   * Something became durable; perhaps this replica's vote for itself.
+   * Something became durable; perhaps this replica's vote for itself. Only now are the others
+   * asked, so the wait for them begins anew: a slow disk must not use it up.
    *
    * @return whether the election is won
    */
-  public boolean onDurable() {
+  public boolean onDurable(Now now) {
     Ballot open = ballot;
-    if (open != null && state.phase() == Phase.CANDIDATE && log.hardStateDurable()) {
+    if (open != null
+        && state.phase() == Phase.CANDIDATE
+        && log.hardStateDurable()
+        && !open.hasGranted(state.self())) {
       open.count(state.self(), true);
+      restartTimer(now);
     }
     return isWon();
   }
@@ -399,16 +406,21 @@ public final class Elections {
     return open != null && state.phase() == Phase.CANDIDATE && open.won();
   }
 
-  /** Becomes the leader of the term whose election was won. */
-  public void lead(Effects out) {
+  /**
+   * Becomes the leader of the term whose election was won.
+   *
+   * @return who voted for it
+   */
+  public List<NodeId> lead(Effects out) {
     Check.that(isWon(), "no election was won in term %s", log.term());
-    Ballot won = ballot;
+    Ballot won = Objects.requireNonNull(ballot);
     ballot = null;
     state.become(
         Phase.LEADER,
         state.self(),
-        won != null && won.transfer() ? "elected on request of the last leader" : "elected");
+        won.transfer() ? "elected on request of the last leader" : "elected");
     announce(out);
+    return won.granted();
   }
 
   /** Tells the runtime where this replica stands. */

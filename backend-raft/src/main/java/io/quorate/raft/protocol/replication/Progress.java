@@ -22,7 +22,7 @@ public final class Progress {
    *
    * <pre>
    * from       to         when
-   * PROBE      REPLICATE  it acknowledges all that is before the next slot
+   * PROBE      REPLICATE  it voted for this leader, or acknowledges all before the next slot
    * REPLICATE  PROBE      it rejects, or its disk has lost entries
    * any        SNAPSHOT   the next slot is no longer in the log
    * SNAPSHOT   PROBE      it has the snapshot
@@ -31,7 +31,7 @@ public final class Progress {
   public enum Mode {
     /** Where its log agrees is not known: one message at a time. */
     PROBE,
-    /** Its log agrees: messages follow each other without waiting. */
+    /** Its log agrees, as far as is known: messages follow each other without waiting. */
     REPLICATE,
     /** What it needs is no longer in the log. */
     SNAPSHOT
@@ -96,6 +96,11 @@ public final class Progress {
   void heard(long echoedRound, long nowNanos) {
     round = Math.max(round, echoedRound);
     contactNanos = nowNanos;
+  }
+
+  /** Its log is taken to agree until it says otherwise; before anything was sent. */
+  void expectAgreement() {
+    mode = Mode.REPLICATE;
   }
 
   /** Whether entries may be sent to it now. */

@@ -80,6 +80,19 @@ public final class Replicator {
     }
   }
 
+  /**
+   * Whoever has just voted for this leader is there, and most likely has the same log: the first
+   * commands follow the first entry at once, not a round trip and a sync later. One that has
+   * another log rejects them, and is probed no later than it would have been.
+   */
+  public void expectAgreement(List<NodeId> voted) {
+    for (Progress follower : followers) {
+      if (voted.contains(follower.node())) {
+        follower.expectAgreement();
+      }
+    }
+  }
+
   /** All followers. */
   public List<Progress> followers() {
     return followers;
