@@ -122,7 +122,7 @@ final class CallTable {
       touched.add(sink);
       hand(sink, answeredTags[i], records);
     }
-    touched.forEach(sink -> safely(sink::flush));
+    flush(touched);
     touched.clear();
     return strays;
   }
@@ -139,11 +139,22 @@ final class CallTable {
     }
   }
 
-  private static void safely(Runnable answer) {
+  // No lambdas here: their classes would be made when a leader has died, and callers wait.
+  private static void tell(ReplySink sink, long tag, Refusal refusal) {
     try {
-      answer.run();
+      sink.refused(tag, refusal);
     } catch (Throwable e) {
       notTaken(e);
+    }
+  }
+
+  private static void flush(Set<ReplySink> sinks) {
+    for (ReplySink sink : sinks) {
+      try {
+        sink.flush();
+      } catch (Throwable e) {
+        notTaken(e);
+      }
     }
   }
 
@@ -187,8 +198,8 @@ final class CallTable {
       lock.unlock();
     }
     if (sink != null) {
-      safely(() -> sink.refused(tag, refusal));
-      safely(sink::flush);
+      tell(sink, tag, refusal);
+      flush(Set.of(sink));
     }
   }
 
@@ -221,11 +232,9 @@ final class CallTable {
       ReplySink sink = lastSinks[i];
       if (sink != null) {
         refused.add(sink);
-        long tag = lastTags[i];
-        Refusal refusal = lastChanges[i] ? changed : asked;
-        safely(() -> sink.refused(tag, refusal));
+        tell(sink, lastTags[i], lastChanges[i] ? changed : asked);
       }
     }
-    refused.forEach(sink -> safely(sink::flush));
+    flush(refused);
   }
 }

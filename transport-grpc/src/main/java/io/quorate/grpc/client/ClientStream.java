@@ -15,6 +15,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.Backoff;
+import io.quorate.grpc.BreakRehearsal;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
@@ -34,6 +35,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final Runnable shut = wire::ended;
   private final RecordPump pump;
   private final CallTable table;
+  private final LongConsumer refuseUnsent;
   private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
   private volatile @Nullable ScheduledFuture<?> timeout;
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -79,6 +82,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     ClientConfig.Limits limits = config.limits();
     pump = new RecordPump(wire, limits.frameBytes(), limits.queueBytesMax());
     table = new CallTable(limits.callsMax());
+    refuseUnsent = number -> table.refuse(number, over); // linked now, not during an election
   }
 
   void start() {
@@ -201,9 +205,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   private void refuseAll(String why, RefusalCode ofUnsent) {
-    Refusal unsent = Refusal.of(ofUnsent, why + " before the call was sent");
-    over = unsent;
-    pump.ended(number -> table.refuse(number, unsent));
+    over = Refusal.of(ofUnsent, why + " before the call was sent");
+    pump.ended(refuseUnsent);
     String text = why + " before the answer came";
     table.refuseAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
@@ -270,6 +273,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     welcome.complete(new Welcome(group, node, members, hello.getCommandBytesMax()));
     pump.open(EventLoops.shared().current());
     wire.request();
+    BreakRehearsal.plan();
   }
 
   private @Nullable ConnectionProblem check(ServerHello hello) {

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.grpc.BreakRehearsal;
 import io.quorate.grpc.ConnectionProblem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ final class PeerLink {
       stream.close(Status.UNAVAILABLE.withDescription("closing"));
     }
     log.info("connected to {}", peer);
+    BreakRehearsal.plan();
   }
 
   /**
