@@ -11,6 +11,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -43,6 +45,7 @@ final class ProcessReplica implements Replica {
   private final Path log;
   private final Process process;
   private final PrintStream questions;
+  private final Thread reader;
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, CompletableFuture<String>> asked = new ConcurrentHashMap<>();
   private volatile boolean endWanted;
@@ -56,11 +59,16 @@ final class ProcessReplica implements Replica {
     this.log = log;
     this.process = process;
     this.questions = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-    Thread.ofPlatform().name("answers-of-" + name).daemon().start(this::readAnswers);
+    this.reader = Thread.ofPlatform().name("answers-of-" + name).daemon().start(this::readAnswers);
   }
 
   /** Starts the process; it takes part when it is ready. */
   static ProcessReplica start(GroupSetup setup, int node, Path logs) {
+    return start(setup, node, logs, ManagementFactory.getRuntimeMXBean().getInputArguments());
+  }
+
+  /** The same with these flags for its JVM. */
+  static ProcessReplica start(GroupSetup setup, int node, Path logs, List<String> flags) {
     String name = "n" + node;
     try {
       Files.createDirectories(logs);
@@ -69,7 +77,7 @@ final class ProcessReplica implements Replica {
       Path log = logs.resolve(setup.contender() + "-" + name + ".log").toAbsolutePath();
       List<String> command = new ArrayList<>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+      flags.stream()
           .filter(flag -> OWN_FLAGS.stream().noneMatch(flag::startsWith))
           .forEach(command::add);
       command.addAll(
@@ -79,7 +87,8 @@ final class ProcessReplica implements Replica {
               file.toString(),
               Integer.toString(node)));
       ProcessBuilder builder =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+          new ProcessBuilder(command)
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
       builder.environment().put("CLASSPATH", absolute(System.getProperty("java.class.path")));
       return new ProcessReplica(setup.contender() + " " + name, log, builder.start());
     } catch (IOException e) {
@@ -96,19 +105,27 @@ final class ProcessReplica implements Replica {
   }
 
   private void readAnswers() {
-    try (BufferedReader answers = process.inputReader(StandardCharsets.UTF_8)) {
+    try (BufferedReader answers = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-        int blank = line.indexOf(' ');
-        CompletableFuture<String> answer = asked.remove(Long.parseLong(line.substring(0, blank)));
-        if (answer != null) {
-          answer.complete(line.substring(blank + 1));
-        }
+        take(line);
       }
     } catch (IOException e) {
       // The process is gone: whoever waits is told below.
       endWanted |= !process.isAlive();
     }
     asked.values().forEach(each -> each.completeExceptionally(new IOException(name + " is gone")));
+  }
+
+  private void take(String line) throws IOException {
+    if (!line.startsWith(ReplicaMain.ANSWER)) { // a warning of the JVM, say
+      Files.write(log, List.of(line), StandardOpenOption.APPEND);
+      return;
+    }
+    String[] parts = line.split(" ", 3);
+    CompletableFuture<String> answer = asked.remove(Long.parseLong(parts[1]));
+    if (answer != null) {
+      answer.complete(parts[2]);
+    }
   }
 
   private String ask(String what, int secondsMax) {
@@ -175,10 +192,14 @@ final class ProcessReplica implements Replica {
     }
     String lines;
     try {
+      boolean unused = reader.join(Duration.ofSeconds(STATUS_SECONDS_MAX));
       List<String> all = Files.readAllLines(log);
       lines = String.join("\n", all.subList(Math.max(0, all.size() - LAST_LINES), all.size()));
     } catch (IOException e) {
       lines = "its output cannot be read: " + e;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      lines = "its output was not waited for";
     }
     throw new ContenderFailure(
         "%s ended by itself with status %s; the end of %s:%n%s"

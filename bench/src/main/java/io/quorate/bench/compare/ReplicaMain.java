@@ -14,10 +14,11 @@ import java.util.Locale;
 
 /**
  * One replica as a process of its own. It answers questions of the process that started it, one a
- * line, and ends with it: {@code 7 status} is answered {@code 7 {…}}. Whatever libraries print goes
- * to the error stream, so that answers stay alone.
+ * line, and ends with it: {@code 7 status} is answered {@code answer 7 {…}}. Answers take the error
+ * stream and all else the standard output, where the JVM writes its logs at any moment.
  */
 public final class ReplicaMain {
+  static final String ANSWER = "answer ";
   static final String STATUS = "status";
   static final String DIARY = "diary";
   static final String STALL_DISK = "stall-disk";
@@ -33,8 +34,8 @@ public final class ReplicaMain {
    * @param arguments a file with the {@link GroupSetup} as JSON, and the member's number, from 1
    */
   public static void main(String[] arguments) {
-    PrintStream answers = System.out;
-    System.setOut(System.err);
+    PrintStream answers = System.err;
+    System.setErr(System.out);
     int status = 1;
     try {
       GroupSetup setup = JSON.readValue(Path.of(arguments[0]).toFile(), GroupSetup.class);
@@ -62,7 +63,8 @@ public final class ReplicaMain {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = questions.readLine(); line != null; line = questions.readLine()) {
       int blank = line.indexOf(' ');
-      answers.println(line.substring(0, blank) + " " + answer(replica, line.substring(blank + 1)));
+      String answer = answer(replica, line.substring(blank + 1));
+      answers.println(ANSWER + line.substring(0, blank) + " " + answer);
       answers.flush();
     }
   }

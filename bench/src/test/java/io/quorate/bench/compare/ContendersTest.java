@@ -185,4 +185,33 @@ final class ContendersTest {
         .isInstanceOf(ContenderFailure.class)
         .hasMessageContainingAll("raft n1 ended by itself", "quorate.no-such-key");
   }
+
+  /** The first writes to the standard output all the time, the second to the error stream. */
+  @Test
+  void whatTheJvmOfAReplicaSaysGoesToItsLog() throws IOException {
+    List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
+    List<Integer> ports = FreePorts.of(1);
+    GroupSetup setup =
+        new GroupSetup(
+            "raft",
+            "compare",
+            folder.toString(),
+            ports,
+            List.of(List.of()),
+            List.of(ports),
+            8,
+            4,
+            null,
+            PROCESSES,
+            new TreeMap<>());
+    ProcessReplica replica = ProcessReplica.start(setup, 1, folder, flags);
+    try {
+      replica.awaitStart();
+      assertThat(replica.diary()).isNotEmpty();
+    } finally {
+      replica.abort().join();
+    }
+
+    assertThat(folder.resolve("raft-n1.log")).content().contains("java.lang.Object", "[gc] Using");
+  }
 }
