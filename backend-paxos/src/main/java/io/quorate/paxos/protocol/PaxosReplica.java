@@ -301,6 +301,7 @@ public final class PaxosReplica implements ReplicaCore {
     acceptor.promise(from, question);
     proposer.follow(null, from + " asks for ballot " + question.ballot(), now, out);
     proposer.giveWay(now);
+    out.expectLeader(from);
   }
 
   private boolean lagsFar(Prepare question) {

@@ -2,6 +2,8 @@
 
 package io.quorate.paxos.story;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.contract.LostConnectionStories;
@@ -18,6 +20,13 @@ public final class LostConnectionStoriesTest {
   @Test
   public void aDeadLeaderIsMissedAtOnce() {
     LostConnectionStories.aDeadLeaderIsMissedAtOnce(group(), Duration.ofMillis(60));
+  }
+
+  @Test
+  public void commandsWaitForTheNextLeader() {
+    assertThat(LostConnectionStories.commandsWaitForTheNextLeader(group(), Duration.ofMillis(60)))
+        .as("who promises sends them on before the ballot is won")
+        .isTrue();
   }
 
   @Test

@@ -2,6 +2,8 @@
 
 package io.quorate.raft.story;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.contract.LostConnectionStories;
@@ -22,7 +24,9 @@ public final class LostConnectionStoriesTest {
 
   @Test
   public void commandsWaitForTheNextLeader() {
-    LostConnectionStories.commandsWaitForTheNextLeader(group(), Duration.ofMillis(60));
+    assertThat(LostConnectionStories.commandsWaitForTheNextLeader(group(), Duration.ofMillis(60)))
+        .as("who gives way sends them on before the votes are counted")
+        .isTrue();
   }
 
   @Test

@@ -76,6 +76,12 @@ public interface Effects {
   void role(RoleChange change);
 
   /**
+   * This replica gives way to another one, which is likely to lead soon; good until the next {@link
+   * #role}. Only a hint where callers had best wait: nothing rests on it.
+   */
+  default void expectLeader(NodeId candidate) {}
+
+  /**
    * Reads {@code bytesMax} of a snapshot for another replica; reports {@link Event.SnapshotChunk}.
    */
   void readSnapshot(NodeId to, SnapshotRef snapshot, long offset, int bytesMax);

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that reach a follower while its group has no leader wait there for the next one. If the
- * follower is elected it has them already; else their callers learn at once who was. Otherwise they
- * would ask one replica after the other again and again, on machines that have an election to hold.
+ * follower is elected it has them already; else their callers learn at once who was, or to whom it
+ * gave way. Otherwise they would ask one replica after the other again and again, on machines that
+ * have an election to hold.
  *
  * <p>One that has just lost the leadership lets nobody wait: the others may long have gone on
  * without it. Written by the loop, read by any thread.

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.batch.Admission;
@@ -173,6 +174,9 @@ public final class ReplicaLoop implements Actor {
     boolean held = leaderWait.holds(out.role(), now.monotonicNanos());
     more |= stepReads(held, now, out);
     refuseGathered(out);
+    if (held) {
+      sendToCandidate(out);
+    }
     // Messages of this turn may have emptied the pipeline: propose after them.
     boolean leads = out.role().role() == Role.LEADER;
     boolean backlogged = leads && apply.backlogBytes() > limits.applyBacklogBytesMax();
@@ -242,11 +246,24 @@ public final class ReplicaLoop implements Actor {
     disk.others(core.withoutRoom());
     Refusal full = disk.refusal();
     if (full != null && !refused) {
-      for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
-        out.reject(batch, full);
-      }
+      rejectBatches(full, out);
     }
     refused = full != null;
+  }
+
+  /** Commands go on to the likely winner while the votes are on their way, not after them. */
+  private void sendToCandidate(TurnEffects out) {
+    NodeId candidate = out.expectedLeader();
+    if (candidate != null) {
+      String text = "no leader is known at the moment, " + candidate + " is likely to be elected";
+      rejectBatches(new Refusal(RefusalCode.NOT_LEADER, candidate, text), out);
+    }
+  }
+
+  private void rejectBatches(Refusal why, TurnEffects out) {
+    for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
+      out.reject(batch, why);
+    }
   }
 
   private void stepAdmin(Now now, TurnEffects out) {

@@ -52,6 +52,7 @@ final class TurnEffects implements Effects {
   private boolean written;
   private boolean read;
   private boolean roleChanged;
+  private @Nullable NodeId expected;
   private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
 
   /** Committed; and handed to the apply loop. Invariant: fed ≤ committed. */
@@ -107,6 +108,11 @@ final class TurnEffects implements Effects {
   /** The last change of role. Any thread. */
   RoleChange role() {
     return role;
+  }
+
+  /** Who is likely to lead soon; null if the core has named nobody since its role last changed. */
+  @Nullable NodeId expectedLeader() {
+    return expected;
   }
 
   boolean takeRoleChanged() {
@@ -237,6 +243,7 @@ final class TurnEffects implements Effects {
             && (change.role() != Role.LEADER || change.epoch() != role.epoch());
     batcher.forgetAdmitted();
     role = change;
+    expected = null;
     roleChanged = true;
     metrics.roleChanges().increment();
     observer.onRole(change);
@@ -248,6 +255,11 @@ final class TurnEffects implements Effects {
               change.leader(),
               "leadership was lost before the command was known to be committed"));
     }
+  }
+
+  @Override
+  public void expectLeader(NodeId candidate) {
+    expected = candidate;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.quorate.api.Role;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.session.KeepAlive;
 import io.quorate.sim.cluster.SimNode;
@@ -47,8 +48,10 @@ public final class LostConnectionStories {
   /**
    * Commands that reach followers while nobody leads wait there: the next leader executes its own,
    * and the other follower names it.
+   *
+   * @return whether it did so before that one was elected
    */
-  public static void commandsWaitForTheNextLeader(Scenario s, Duration soon) {
+  public static boolean commandsWaitForTheNextLeader(Scenario s, Duration soon) {
     s.await(s.client(1).put(1, 10));
     s.run(A_WHILE);
     SimNode old = s.leader();
@@ -71,6 +74,8 @@ public final class LostConnectionStories {
               }))
           .isTrue();
     }
+    s.until(() -> told.values().stream().anyMatch(Told::known), soon, "one is answered");
+    boolean early = followers.stream().allMatch(LostConnectionStories::missesLeader);
     s.until(() -> told.values().stream().allMatch(Told::known), soon, "both are answered");
     SimNode leader = s.untilAnotherLeads(soon, old);
     told.forEach((node, answer) -> {
@@ -79,10 +84,12 @@ public final class LostConnectionStories {
       } else {
         assertThat(answer.refusal)
             .as("what the other one answers")
-            .isEqualTo(Refusal.notLeader(leader.id()));
+            .extracting(Refusal::code, Refusal::leader)
+            .containsExactly(RefusalCode.NOT_LEADER, leader.id());
       }
     });
     s.check();
+    return early;
   }
 
   private static boolean missesLeader(SimNode node) {

@@ -97,6 +97,11 @@ final class ObservedEffects implements Effects {
   }
 
   @Override
+  public void expectLeader(NodeId candidate) {
+    out.expectLeader(candidate);
+  }
+
+  @Override
   public void readSnapshot(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {
     observer.count("snapshot.chunk read");
     out.readSnapshot(to, snapshot, offset, bytesMax);

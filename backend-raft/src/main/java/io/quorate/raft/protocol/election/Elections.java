@@ -299,6 +299,7 @@ public final class Elections {
     } else if (asks && granted && yields) {
       follow(null, from + " asks for votes, too", now, out);
       restartTimer(now);
+      out.expectLeader(from);
     }
   }
 
@@ -358,6 +359,7 @@ public final class Elections {
     if (granted) {
       log.vote(from);
       restartTimer(now);
+      out.expectLeader(from);
     } else {
       out.trace(new Trace.Noted("raft §5.2 no vote", from + " gets none: " + refusal));
     }
