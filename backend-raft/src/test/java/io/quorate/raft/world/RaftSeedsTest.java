@@ -50,7 +50,7 @@ final class RaftSeedsTest implements SwarmContract {
   @Test
   void groupsThatChangeMeetTheRareEventsAndStayRight() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
-    assertThat(SwarmContract.staysRight(changing, 1, 12))
+    assertThat(SwarmContract.staysRight(changing, 1, 24))
         .containsKeys(
             "members.joint",
             "members.leader leaves",
