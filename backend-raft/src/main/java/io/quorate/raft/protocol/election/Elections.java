@@ -44,6 +44,7 @@ public final class Elections {
   private final long timeoutMaxNanos;
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
+  private long waitNanos;
   private long followsSinceNanos;
   private long heardNanos;
   private long heardTerm;
@@ -91,7 +92,8 @@ public final class Elections {
     long longer = unfit ? UNFIT_WAITS * timeoutMaxNanos : 0;
     long wait = random.nextLong(patience.minNanos(now), patience.maxNanos(now));
     int doublings = Math.clamp(unanswered - 1, 0, BACK_OFF_MAX);
-    deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
+    waitNanos = longer + (wait << doublings);
+    deadlineNanos = now.monotonicNanos() + waitNanos;
   }
 
   /** Enters a later term as a follower that knows no leader yet (§5.1). */
@@ -398,7 +400,7 @@ public final class Elections {
         && log.hardStateDurable()
         && !open.hasGranted(state.self())) {
       open.count(state.self(), true);
-      restartTimer(now);
+      deadlineNanos = now.monotonicNanos() + waitNanos;
     }
     return isWon();
   }

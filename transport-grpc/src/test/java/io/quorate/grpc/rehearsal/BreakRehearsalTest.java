@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc;
+package io.quorate.grpc.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.quorate.grpc.BreakRehearsal.Break;
+import io.quorate.grpc.rehearsal.BreakRehearsal.Break;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
