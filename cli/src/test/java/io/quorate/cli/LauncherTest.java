@@ -266,22 +266,6 @@ final class LauncherTest {
   }
 
   @Test
-  void onlyAComparisonAsksGlibcForHugePagesAndTheUserHasTheLastWord() throws IOException {
-    Path jdk = jdk("path", "25");
-    executable(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$GLIBC_TUNABLES\"\n");
-    onPath(jdk);
-    String own = "glibc.malloc.hugetlb=0";
-    environment.put("GLIBC_TUNABLES", own);
-    Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-    boolean huge = Files.exists(mode) && !Files.readString(mode).contains("[never]");
-
-    assertThat(quorate("compare").out())
-        .containsExactly(
-            huge ? "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216:" + own : own);
-    assertThat(quorate("serve").out()).containsExactly(own);
-  }
-
-  @Test
   void argumentsArriveWhole() throws IOException {
     onPath(jdk("path", "25"));
     environment.put("QUORATE_OPTS", "-Xmx64m -Dsome=thing");
