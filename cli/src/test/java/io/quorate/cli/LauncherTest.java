@@ -265,6 +265,19 @@ final class LauncherTest {
     assertThat(quorate("serve").out()).doesNotContain(fixed);
   }
 
+  /** In a large heap the first collection, which is the longest, comes in the middle of a run. */
+  @Test
+  void onlyReplicasThatShareAHeapBeginWithALargeOne() throws IOException {
+    onPath(jdk("path", "25"));
+    String large = "-XX:InitialRAMPercentage=10";
+
+    assertThat(quorate("compare").out()).contains(large, "-XX:MaxHeapFreeRatio=100");
+    assertThat(quorate("compare", "--layout", "local").out()).contains(large);
+    assertThat(quorate("compare", "--layout", "process").out()).doesNotContain(large);
+    assertThat(quorate("compare", "--layout=process", "--repeat=5").out()).doesNotContain(large);
+    assertThat(quorate("serve").out()).doesNotContain(large);
+  }
+
   @Test
   void argumentsArriveWhole() throws IOException {
     onPath(jdk("path", "25"));

@@ -79,6 +79,8 @@ public final class Comparison {
     progress.phase(
         contender,
         "starting " + options.replicas() + " replicas (" + groups.parts(contender) + ")");
+    // Or this run pays for the check of the last one, by pauses that are longer than a failover.
+    System.gc();
     try (ContenderGroup group = groups.start(contender, options)) {
       Workload workload = warmedUp(contender, group);
       long epochBefore = group.epoch();
