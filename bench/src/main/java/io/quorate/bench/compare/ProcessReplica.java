@@ -44,6 +44,10 @@ final class ProcessReplica implements Replica {
   private final String name;
   private final Path log;
   private final Process process;
+
+  /** Made ahead, since what this process does after a kill competes with the election. */
+  private final CompletableFuture<Void> ended;
+
   private final PrintStream questions;
   private final Thread reader;
   private final AtomicLong numbers = new AtomicLong();
@@ -58,6 +62,7 @@ final class ProcessReplica implements Replica {
     this.name = name;
     this.log = log;
     this.process = process;
+    this.ended = process.onExit().thenAccept(gone -> {});
     this.questions = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     this.reader = Thread.ofPlatform().name("answers-of-" + name).daemon().start(this::readAnswers);
   }
@@ -113,7 +118,9 @@ final class ProcessReplica implements Replica {
       // The process is gone: whoever waits is told below.
       endWanted |= !process.isAlive();
     }
-    asked.values().forEach(each -> each.completeExceptionally(new IOException(name + " is gone")));
+    for (CompletableFuture<String> answer : asked.values()) {
+      answer.completeExceptionally(new IOException(name + " is gone"));
+    }
   }
 
   private void take(String line) throws IOException {
@@ -212,7 +219,7 @@ final class ProcessReplica implements Replica {
     endWanted = true;
     used();
     process.destroyForcibly();
-    return process.onExit().thenAccept(ended -> {});
+    return ended;
   }
 
   /** SIGSTOP: it keeps its connections and says nothing. */

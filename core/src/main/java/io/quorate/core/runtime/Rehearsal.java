@@ -51,6 +51,9 @@ public final class Rehearsal {
   /** So often that the first compiler takes part, too: some 100 ms in all. */
   private static final int TIMES = 20;
 
+  /** Followers seldom hash commands: so many that the hash is compiled before this one leads. */
+  private static final int COMMAND_BYTES = 8 * 1024;
+
   private static final int TICKS_MAX = 1_000;
 
   private record Delivery(int to, Event event) {}
@@ -145,8 +148,8 @@ public final class Rehearsal {
   }
 
   private static Proposal command() {
-    Batcher batcher = new Batcher(1024, 1);
-    batcher.append(CommandKind.PLAIN, 0, 0, 0, new byte[8], 0, 8, null, 0);
+    Batcher batcher = new Batcher(2 * COMMAND_BYTES, 1);
+    batcher.append(CommandKind.PLAIN, 0, 0, 0, new byte[COMMAND_BYTES], 0, COMMAND_BYTES, null, 0);
     Batch batch = batcher.cut();
     if (batch == null) {
       throw new IllegalStateException("no batch");

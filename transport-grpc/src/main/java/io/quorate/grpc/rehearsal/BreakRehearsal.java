@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Breaks a connection in memory, before one to a leader breaks. Until gRPC tells that a stream is
  * over it runs much code that nothing else needs, and the JVM would load and link all that while
- * the group has no leader. No socket is opened.
+ * the group has no leader. No port is opened.
  */
 public final class BreakRehearsal {
   private static final Logger log = LoggerFactory.getLogger(BreakRehearsal.class);
@@ -75,7 +75,11 @@ public final class BreakRehearsal {
       for (Break how : Break.values()) {
         Status unused = play(how);
       }
-    } catch (IOException | RuntimeException | Error e) { // it is only a rehearsal
+      var unused = TcpInfoRehearsal.play();
+    } catch (IOException
+        | ReflectiveOperationException
+        | RuntimeException
+        | Error e) { // it is only a rehearsal
       log.debug("the rehearsal failed", e);
     }
   }
