@@ -45,6 +45,16 @@ final class RaftMutants {
         .replace(RAFT, ELECTIONS, "log.membersUnread()", "false");
   }
 
+  /** A candidate with a slow disk gives up before anybody could answer. */
+  static SourceMutant timeoutBeforeOwnVote() {
+    return SourceMutant.named("count the sync of the own vote against the voters")
+        .replace(
+            RAFT,
+            ELECTIONS,
+            "open.count(state.self(), true);\n      deadlineNanos = now.monotonicNanos() + waitNanos;",
+            "open.count(state.self(), true);");
+  }
+
   /** The clock is read first, and then taken for the time of whatever has arrived meanwhile. */
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")

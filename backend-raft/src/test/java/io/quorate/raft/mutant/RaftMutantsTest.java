@@ -5,6 +5,7 @@ package io.quorate.raft.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.raft.protocol.CommittedBeforeTest;
+import io.quorate.raft.protocol.ElectionTest;
 import io.quorate.raft.protocol.MemberChangeTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.SnapshotTest;
@@ -65,6 +66,11 @@ final class RaftMutantsTest implements MutantSuite {
             RepairTest.class,
             "whoCannotReadWhoVotesDoesNotCampaign",
             "PreVote"),
+        story(
+            RaftMutants.timeoutBeforeOwnVote(),
+            ElectionTest.class,
+            "aSlowDiskLeavesTheVotersTheirTime",
+            "the time of the voters"),
         story(
             RaftMutants.changedBeforeFirstEntry(),
             MemberChangeTest.class,

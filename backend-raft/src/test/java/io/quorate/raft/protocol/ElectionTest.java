@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Terms and votes: paper §5.1, §5.2, §5.4.1; dissertation §4.2.3, §6.2, §6.4.1, §9.6. */
-class ElectionTest {
+public class ElectionTest {
   private static final RaftConfig WITHOUT_PRE_VOTE =
       RaftConfig.defaults().with(new Safeguards(false, true, false, 0));
 
@@ -101,12 +101,13 @@ class ElectionTest {
 
   /** Nobody is asked before the own vote is durable; the time for their answers begins then. */
   @Test
-  void aSlowDiskLeavesTheVotersTheirTime() {
+  public void aSlowDiskLeavesTheVotersTheirTime() {
     Fixture replica = Fixture.ofThree().start().tick();
     replica.receive(N2, new PreVoteReply(0, 1, true));
     replica.pass(replica.deadlineInNanos() / 1_000_000 - 1).persist();
     long left = replica.deadlineInNanos();
     assertThat(left)
+        .as("the time of the voters")
         .isGreaterThanOrEqualTo(RaftConfig.defaults().timing().electionTimeoutMin().toNanos());
     assertThat(replica.persist().deadlineInNanos()).as("only once").isEqualTo(left);
   }
