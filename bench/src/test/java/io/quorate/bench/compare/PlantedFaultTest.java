@@ -5,6 +5,7 @@ package io.quorate.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.Bytes;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,6 +107,22 @@ final class PlantedFaultTest {
 
     assertThat(measured.verdict().good()).isTrue();
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1L).endsWith(0L);
+  }
+
+  /** Or the collector moves it during the run, and its pause is reported as the longest gap. */
+  @Test
+  void garbageFromBeforeIsGoneWhenARunBegins() throws InterruptedException {
+    WeakReference<Object> garbage = new WeakReference<>(new Object());
+    List<Boolean> gone = new ArrayList<>();
+    Comparison.Groups groups =
+        (name, options) -> {
+          gone.add(garbage.refersTo(null));
+          return new Cheater(Cheat.NONE);
+        };
+
+    new Comparison(OPTIONS, new Silence(), groups).run();
+
+    assertThat(gone).containsExactly(true);
   }
 
   @Test
