@@ -102,6 +102,11 @@ final class Cores implements Backend {
     }
 
     @Override
+    public void gathered(int commands) {
+      core.gathered(commands);
+    }
+
+    @Override
     public boolean saturated(boolean full, Now now) {
       return core.saturated(full, now);
     }

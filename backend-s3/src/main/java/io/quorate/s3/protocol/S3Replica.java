@@ -277,6 +277,14 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   }
 
   @Override
+  public void gathered(int commands) {
+    Leadership leading = leadership;
+    if (leading != null) {
+      leading.pipeline().onGathered(commands);
+    }
+  }
+
+  @Override
   public boolean saturated(boolean full, Now now) {
     Leadership leading = leadership;
     return leading != null && leading.saturated(full, now);

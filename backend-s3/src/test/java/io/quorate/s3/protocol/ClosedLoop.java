@@ -25,6 +25,9 @@ final class ClosedLoop {
   private static final long MS = 1_000_000;
   private static final int GROUPS = 64;
 
+  /** The mean of a single minute is off by 2 %, and a burst of PUTs would count in it. */
+  private static final Duration LENGTH = Duration.ofMinutes(20);
+
   /** Calls that wait for a batch: so many, since then on average. */
   private record Calls(int count) implements Proposal {
     @Override
@@ -77,15 +80,16 @@ final class ClosedLoop {
     applied = 1;
   }
 
-  /** Lets so many call for a minute, after ten seconds that do not count. */
+  /** Lets so many call for a while, after ten seconds that do not count. */
   Pace run(int callers) {
     waiting = callers;
     turn();
     until(Duration.ofSeconds(10));
     long answeredBefore = answered;
     long putsBefore = puts;
-    until(Duration.ofSeconds(60));
-    return new Pace((answered - answeredBefore) / 60.0, (puts - putsBefore) / 60.0);
+    until(LENGTH);
+    double seconds = (double) LENGTH.toSeconds();
+    return new Pace((answered - answeredBefore) / seconds, (puts - putsBefore) / seconds);
   }
 
   private long nowNanos() {
@@ -116,6 +120,7 @@ final class ClosedLoop {
 
   /** As the runtime does it: what gathered is proposed, then what is due is done. */
   private void turn() {
+    leader.core.gathered(waiting);
     while (waiting > 0 && !leader.core.saturated(false, bench.now())) {
       underWay.add(waiting);
       leader.step(new Event.Submitted(new Calls(waiting)));

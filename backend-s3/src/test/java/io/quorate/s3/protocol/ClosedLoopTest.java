@@ -34,12 +34,20 @@ final class ClosedLoopTest {
 
   /** The table of docs/performance.md: what 1,024 callers get for so many PUTs a second. */
   @ParameterizedTest
-  @CsvSource({"5, 4_900", "10, 9_800", "15, 14_700", "20, 19_900", "40, 19_900", "0, 19_900"})
+  @CsvSource({"5, 5_100", "10, 10_200", "15, 15_300", "0, 20_400"})
   void aThousandCallersTravelInOneBatch(int putsPerSecond, String commands) {
     Pace pace = run(1_024, 20, putsPerSecond, 3);
     int expected = Integer.parseInt(commands.replace("_", ""));
     assertThat(pace.commands()).isBetween(expected * 0.98, expected * 1.02);
-    assertThat(pace.puts()).isLessThan(20.7);
+    assertThat(pace.puts()).isLessThan(21.2);
+  }
+
+  /** Neither a wait for callers who are back nor hedges use up what the budget leaves. */
+  @Test
+  void twentyPutsASecondCarryTwentyThousandCommands() {
+    Pace pace = run(1_024, 20, 20, 3);
+    assertThat(pace.commands()).isGreaterThan(20_000);
+    assertThat(pace.puts()).as("and a burst at most").isLessThan(20.04);
   }
 
   /** Parted once, callers stay parted, and wait for the PUTs of each other. */

@@ -27,6 +27,7 @@ public final class Batcher {
   private final ArrayDeque<Batch> full = new ArrayDeque<>();
   private final AdmittedSequences admitted = new AdmittedSequences();
   private @Nullable Batch open;
+  private int commands;
   private int expectedBytes = 4096;
   private int expectedCommands = 16;
 
@@ -72,6 +73,7 @@ public final class Batcher {
     }
     batch.append(
         kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
+    commands++;
   }
 
   /**
@@ -126,11 +128,12 @@ public final class Batcher {
       open = null;
     }
     if (batch != null) {
+      commands -= batch.count();
       // The next batch is likely to be of a similar size: no regrowing under steady load.
       int bytes = Math.max(batch.sizeBytes() + batch.sizeBytes() / 4, 1024);
-      int commands = Math.max(batch.count() + batch.count() / 4, 4);
+      int count = Math.max(batch.count() + batch.count() / 4, 4);
       expectedBytes = Math.min(bytes, batchBytesMax);
-      expectedCommands = Math.min(commands, batchCommandsMax);
+      expectedCommands = Math.min(count, batchCommandsMax);
     }
     return batch;
   }
@@ -138,6 +141,11 @@ public final class Batcher {
   /** Whether a batch waits that is as large as it may be. */
   public synchronized boolean hasFull() {
     return !full.isEmpty();
+  }
+
+  /** How many commands wait. */
+  public synchronized int commands() {
+    return commands;
   }
 
   /** Whether nothing waits. */

@@ -20,6 +20,9 @@ public interface ReplicaCore {
   /** Monotonic time at which {@link Event.Tick} is due; {@link Long#MAX_VALUE} when none is. */
   long deadlineNanos();
 
+  /** So many commands wait to be submitted; told before {@link #saturated} is asked. */
+  default void gathered(int commands) {}
+
   /**
    * Whether the pipeline is full: the runtime then keeps gathering commands into the open batch
    * instead of submitting it. Batches so grow with load by themselves. A core that says yes only

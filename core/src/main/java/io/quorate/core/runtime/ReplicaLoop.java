@@ -180,6 +180,7 @@ public final class ReplicaLoop implements Actor {
     // Messages of this turn may have emptied the pipeline: propose after them.
     boolean leads = out.role().role() == Role.LEADER;
     boolean backlogged = leads && apply.backlogBytes() > limits.applyBacklogBytesMax();
+    core.gathered(batcher.commands());
     while (!held && !backlogged && !core.saturated(batcher.hasFull(), now)) {
       Batch batch = batcher.cut();
       if (batch == null) {

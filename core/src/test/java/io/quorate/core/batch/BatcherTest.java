@@ -47,6 +47,19 @@ class BatcherTest {
   }
 
   @Test
+  void countsTheCommandsThatWait() {
+    Batcher batcher = new Batcher(1024, 2);
+    for (long sequence : new long[] {1, 2, 2, 3}) {
+      appendTo(batcher, 7, sequence);
+    }
+    assertThat(batcher.commands()).as("the repeated one is not among them").isEqualTo(3);
+    batcher.cut();
+    assertThat(batcher.commands()).isEqualTo(1);
+    batcher.cut();
+    assertThat(batcher.commands()).isZero();
+  }
+
+  @Test
   void aCommandThatIsSentAgainIsNotAddedAgain() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     long generation = batcher.admittedGeneration();

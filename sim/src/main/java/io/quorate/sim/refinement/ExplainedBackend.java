@@ -61,6 +61,11 @@ public record ExplainedBackend(Backend backend, Explainer explainer) implements 
     }
 
     @Override
+    public void gathered(int commands) {
+      core.gathered(commands);
+    }
+
+    @Override
     public boolean saturated(boolean full, Now now) {
       return core.saturated(full, now);
     }

@@ -40,6 +40,11 @@ public final class ObservedCore implements ReplicaCore {
   }
 
   @Override
+  public void gathered(int commands) {
+    core.gathered(commands);
+  }
+
+  @Override
   public boolean saturated(boolean full, Now now) {
     return core.saturated(full, now);
   }

@@ -64,6 +64,9 @@ public final class Pipeline {
     boolean resendDue;
     long lastSentNanos;
 
+    /** Whether the budget of PUTs was running out when the last attempt left. */
+    boolean rationed;
+
     /** Attempts that have no answer yet. */
     int open;
 
@@ -133,6 +136,11 @@ public final class Pipeline {
   /** When the next batch may leave, see {@link Departures#nextAt}. */
   public long nextDepartureNanos(boolean full, Now now) {
     return departures.nextAt(full, inFlight.size(), bytesInFlight, now.monotonicNanos());
+  }
+
+  /** So many commands wait for the next batch. */
+  public void onGathered(int commands) {
+    departures.gathered(commands);
   }
 
   /** The state machine has moved on to this slot. */
@@ -206,6 +214,7 @@ public final class Pipeline {
     if (slot.attempts > 1) {
       departures.repeated(now.monotonicNanos());
     }
+    slot.rationed = departures.isRationed(now.monotonicNanos());
     requests.attempt(
         new ObjectRequest.Create(slot.key, slot.bytes),
         slot.silences + 1,
@@ -340,7 +349,9 @@ public final class Pipeline {
       return Long.MAX_VALUE;
     }
     int unanswered = Math.min(Math.max(0, slot.open - 1), 10);
-    return slot.lastSentNanos + Math.min(patience << (2 * unanswered), HEDGE_MAX_NANOS);
+    // A hedge then takes the place of a whole batch: it is for lost answers, not for slow ones.
+    int doublings = 2 * unanswered + (slot.rationed ? 1 : 0);
+    return slot.lastSentNanos + Math.min(patience << doublings, HEDGE_MAX_NANOS);
   }
 
   /**

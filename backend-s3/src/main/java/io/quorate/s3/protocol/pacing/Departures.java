@@ -52,9 +52,20 @@ public final class Departures {
     return one - other > 0 ? one : other;
   }
 
+  /** So many commands wait for the next batch. */
+  public void gathered(int commands) {
+    returns.gathered(commands);
+  }
+
+  /** Whether PUTs have been leaving faster than the budget allows for long. */
+  public boolean isRationed(long now) {
+    return tokens.isLow(now);
+  }
+
   /** A batch left. */
   public void left(long now) {
     tokens.take(now);
+    returns.left();
     anyLeft = true;
     leftAt = now;
   }

@@ -35,7 +35,7 @@ public final class LatencyEstimate {
   /**
    * After how long a request is late: beyond what 97 of 100 take, and twice what most take, since
    * where all take about the same a little more means nothing. {@link Long#MAX_VALUE} while
-   * unknown. To repeat what is late so costs three PUTs in a hundred at most.
+   * unknown. To repeat what is late so costs three to five PUTs in a hundred.
    */
   public long lateNanos() {
     compute();

@@ -7,7 +7,8 @@ package io.quorate.s3.protocol.pacing;
  * within moments: a batch that leaves before they are all there parts them for good, and each half
  * then waits for the PUT of the other one, too.
  *
- * <p>They are there once the answers have left and as much time has passed again, and never later
+ * <p>They are there once as many calls have come as were answered. Since some may not call again,
+ * the wait also ends once the answers have left and as much time has passed again, and never later
  * than after {@value #EACH_NANOS} ns for each of them and a millisecond.
  */
 final class Returns {
@@ -20,6 +21,8 @@ final class Returns {
   private final long mostNanos;
   private boolean expected;
   private boolean answering;
+  private int waiting;
+  private int missing;
   private long slot;
   private long sinceNanos;
   private long untilNanos;
@@ -34,6 +37,7 @@ final class Returns {
     if (commands < 2) {
       return; // whoever is alone has nobody to wait for
     }
+    missing = commands + (backAt(now) == now ? 0 : missing);
     long until = now + Math.min(mostNanos, WAY_NANOS + commands * EACH_NANOS);
     untilNanos = expected && untilNanos - until > 0 ? untilNanos : until;
     expected = true;
@@ -49,6 +53,18 @@ final class Returns {
       long until = now + Math.min(mostNanos, WAY_NANOS + now - sinceNanos);
       untilNanos = untilNanos - until > 0 ? until : untilNanos;
     }
+  }
+
+  /** So many calls wait for the next batch. */
+  void gathered(int commands) {
+    missing = Math.max(0, missing - Math.max(0, commands - waiting));
+    waiting = commands;
+    expected &= missing > 0;
+  }
+
+  /** Those that waited are on their way. */
+  void left() {
+    waiting = 0;
   }
 
   /** When all are back that were expected; {@code now} if nobody is. */

@@ -29,6 +29,11 @@ public final class TokenBucket {
     return fullAt == Long.MIN_VALUE || intervalNanos == 0 ? now : fullAt - slackNanos;
   }
 
+  /** Whether, beside the one taken last, more than half of its tokens are gone. */
+  boolean isLow(long now) {
+    return fullAt != Long.MIN_VALUE && fullAt - now > intervalNanos + slackNanos / 2;
+  }
+
   /** Takes a token; more than there are may be taken, which the next one then waits for. */
   public void take(long now) {
     if (fullAt == Long.MIN_VALUE || fullAt - now < 0) {

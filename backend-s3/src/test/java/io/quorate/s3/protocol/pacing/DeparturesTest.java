@@ -26,6 +26,60 @@ final class DeparturesTest {
   }
 
   @Test
+  void nobodyIsWaitedForOnceAllWhoWereAnsweredAreBack() {
+    Departures departures = departures(4, 20, 0, 1);
+    departures.left(0);
+    departures.gathered(30); // these called while the 100 were on their way
+    departures.committed(1, 100, 40 * MS);
+    departures.gathered(129);
+    assertThat(departures.nextAt(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
+    departures.gathered(130);
+    assertThat(departures.nextAt(false, 0, 0, 41 * MS)).isLessThanOrEqualTo(41 * MS);
+  }
+
+  @Test
+  void theCallersOfTwoSlotsAreWaitedForTogether() {
+    Departures departures = departures(4, 20, 0, 1);
+    departures.committed(1, 100, 40 * MS);
+    departures.committed(2, 100, 40 * MS);
+    departures.gathered(199);
+    assertThat(departures.nextAt(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
+    departures.gathered(200);
+    assertThat(departures.nextAt(false, 0, 0, 41 * MS)).isLessThanOrEqualTo(41 * MS);
+  }
+
+  @Test
+  void whoDidNotComeBackIsNotMissedTheNextTime() {
+    Departures departures = departures(4, 20, 0, 1);
+    departures.committed(1, 100, 40 * MS);
+    departures.gathered(60);
+    departures.left(43 * MS);
+    departures.committed(2, 60, 80 * MS);
+    departures.gathered(60);
+    assertThat(departures.nextAt(false, 0, 0, 81 * MS)).isLessThanOrEqualTo(81 * MS);
+  }
+
+  @Test
+  void putsAreRationedWhileMoreThanHalfOfTheBurstIsSpent() {
+    Departures departures = departures(4, 20, 10, 9);
+    for (int put = 0; put < 5; put++) {
+      departures.left(0);
+      assertThat(departures.isRationed(0)).isFalse();
+    }
+    departures.repeated(0);
+    assertThat(departures.isRationed(0)).isTrue();
+    assertThat(departures.isRationed(100 * MS)).isFalse();
+  }
+
+  @Test
+  void withoutALimitNothingIsRationed() {
+    Departures departures = departures(4, 20, 0, 1);
+    departures.left(0);
+    departures.left(0);
+    assertThat(departures.isRationed(0)).isFalse();
+  }
+
+  @Test
   void theFirstAfterAPauseLeavesAtOnce() {
     Departures departures = departures(4, 20, 0, 1);
     assertThat(departures.nextAt(false, 0, 0, 5 * MS)).isLessThanOrEqualTo(5 * MS);
