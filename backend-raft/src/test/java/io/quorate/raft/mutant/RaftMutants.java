@@ -51,7 +51,8 @@ final class RaftMutants {
         .replace(
             RAFT,
             ELECTIONS,
-            "open.count(state.self(), true);\n      deadlineNanos = now.monotonicNanos() + waitNanos;",
+            "open.count(state.self(), true);\n"
+                + "      deadlineNanos = now.monotonicNanos() + waitNanos;",
             "open.count(state.self(), true);");
   }
 

@@ -85,7 +85,14 @@ final class Leadership implements Pipeline.Leader {
     this.pipeline = new Pipeline(store, epoch, this);
     this.pushes = new Pushes(roster, epoch, view, log);
     this.reads =
-        new LeaderReads(site, epoch, log, reader, root.leaseMillis() * 1_000_000L, this::sentSlot);
+        new LeaderReads(
+            site,
+            epoch,
+            log,
+            reader,
+            root.leaseMillis() * 1_000_000L,
+            this::sentSlot,
+            pipeline::oldestNanos);
     this.publisher = new Publisher(store, epoch);
     this.end = new EpochEnd(store, log, epoch, pipeline, this::leaveWhenApplied);
     this.silence = new StoreSilence(store, pipeline);

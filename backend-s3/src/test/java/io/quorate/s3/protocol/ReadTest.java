@@ -93,6 +93,19 @@ class ReadTest {
     assertThat(a.out.answers).containsEntry(read, 2L);
   }
 
+  /** A follower may have shown it, to a linearizable read that ended before the bound. */
+  @Test
+  void aBoundedReadWaitsForWhatWasSentBeforeItsBound() {
+    Bench bench = new Bench(A);
+    Member a = leader(bench);
+    a.submit();
+    bench.advance(Duration.ofMillis(100));
+    long lenient = a.read(ReadConsistency.bounded(Duration.ofMillis(101)));
+    long strict = a.read(ReadConsistency.bounded(Duration.ofMillis(100)));
+    a.settle();
+    assertThat(a.out.answers).containsEntry(lenient, 1L).containsEntry(strict, 2L);
+  }
+
   @Test
   void aDeposedLeaderServesNoRead() {
     Bench bench = new Bench(A, B);

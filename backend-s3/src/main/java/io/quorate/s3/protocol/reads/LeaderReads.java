@@ -36,6 +36,7 @@ public final class LeaderReads {
   private final RootReader reader;
   private final long leaseNanos;
   private final LongSupplier sentSlot;
+  private final LongSupplier oldestSentNanos;
   private final LinkedHashSet<Waiting> waiting = new LinkedHashSet<>();
   private long orders;
   private long provedNanos = NEVER;
@@ -46,15 +47,23 @@ public final class LeaderReads {
    *
    * @param leaseNanos what the root grants; 0: no leases
    * @param sentSlot last slot that somebody may already have read from the store
+   * @param oldestSentNanos when the oldest slot on its way first left; {@link Long#MAX_VALUE}: none
    */
   public LeaderReads(
-      Site site, long epoch, S3Log log, RootReader reader, long leaseNanos, LongSupplier sentSlot) {
+      Site site,
+      long epoch,
+      S3Log log,
+      RootReader reader,
+      long leaseNanos,
+      LongSupplier sentSlot,
+      LongSupplier oldestSentNanos) {
     this.site = site;
     this.epoch = epoch;
     this.log = log;
     this.reader = reader;
     this.leaseNanos = leaseNanos;
     this.sentSlot = sentSlot;
+    this.oldestSentNanos = oldestSentNanos;
   }
 
   /** This replica led at some instant after {@code sentNanos}. */
@@ -79,11 +88,11 @@ public final class LeaderReads {
         };
     if (atOnce && consistency instanceof ReadConsistency.Bounded bounded) {
       long left = bounded.maxStaleness().toNanos() - age;
-      out.answer(readId, barrierSlot(consistency), now.monotonicNanos() + left);
+      out.answer(readId, barrierSlot(consistency, now), now.monotonicNanos() + left);
     } else if (atOnce) {
-      out.answer(readId, barrierSlot(consistency));
+      out.answer(readId, barrierSlot(consistency, now));
     } else {
-      await(new Waiting(null, readId, barrierSlot(consistency), orders++), now, out);
+      await(new Waiting(null, readId, barrierSlot(consistency, now), orders++), now, out);
     }
   }
 
@@ -92,17 +101,28 @@ public final class LeaderReads {
     return leaseNanos > 0 && now.monotonicNanos() - provedNanos < leaseNanos;
   }
 
-  private long barrierSlot(ReadConsistency consistency) {
+  private long barrierSlot(ReadConsistency consistency, Now now) {
     boolean sent =
         site.config().reads().barrier() == S3Config.ReadBarrier.SENT
             && (consistency instanceof ReadConsistency.Linearizable
-                || consistency instanceof ReadConsistency.Lease);
+                || consistency instanceof ReadConsistency.Lease
+                || isOlderThanBound(consistency, now));
     return sent ? sentSlot.getAsLong() : log.committed().slot();
+  }
+
+  /**
+   * Whether a slot has been on its way for so long that it may have been shown before the bound.
+   */
+  private boolean isOlderThanBound(ReadConsistency consistency, Now now) {
+    long oldest = oldestSentNanos.getAsLong();
+    return consistency instanceof ReadConsistency.Bounded bounded
+        && oldest != Long.MAX_VALUE
+        && now.monotonicNanos() - oldest >= bounded.maxStaleness().toNanos();
   }
 
   /** The question of another replica. */
   public void onReadIndex(NodeId from, S3Message.ReadIndex question, Now now, Effects out) {
-    long slot = barrierSlot(ReadConsistency.LINEARIZABLE);
+    long slot = barrierSlot(ReadConsistency.LINEARIZABLE, now);
     await(new Waiting(from, question.requestId(), slot, orders++), now, out);
   }
 
