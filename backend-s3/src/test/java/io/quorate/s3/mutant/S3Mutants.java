@@ -180,6 +180,13 @@ final class S3Mutants {
             "return sent && false ? sentSlot.getAsLong() :");
   }
 
+  /** A bounded read is served at the commit point, however long a slot has been on its way. */
+  static SourceMutant boundedWithoutBarrier() {
+    return SourceMutant.named(
+            "serve bounded reads without the barrier (rule: Wait for what was sent before a read)")
+        .replace(S3, READS, "|| isOlderThanBound(consistency, now));", ");");
+  }
+
   /** A successor does not wait for the lease before it. */
   static SourceMutant noLeaseWait() {
     return SourceMutant.named("skip the lease wait (rule: Wait out the old lease)")

@@ -105,6 +105,11 @@ final class S3MutantsTest implements MutantSuite {
             "readRegressionAcrossReaders",
             "stale read"),
         story(
+            S3Mutants.boundedWithoutBarrier(),
+            ReaderInterleavingsTest.class,
+            "boundedReadBehindAFollower",
+            "stale read"),
+        story(
             S3Mutants.pullBelowEpoch(),
             ReaderInterleavingsTest.class,
             "pushThenStalePull",

@@ -241,11 +241,22 @@ public final class ReaderInterleavingsTest {
 
   @Test // a follower showed what L does not know to be durable yet: later reads at L see it too
   public void readRegressionAcrossReaders() {
+    leaderIsReadAfterFollower(ReadConsistency.LINEARIZABLE);
+  }
+
+  @Test // the same for a bounded read at L, if the follower showed it before the bound
+  public void boundedReadBehindAFollower() {
+    leaderIsReadAfterFollower(ReadConsistency.bounded(Duration.ofMillis(60)));
+  }
+
+  private static void leaderIsReadAfterFollower(ReadConsistency consistency) {
     S3Config barrier =
         Bucketful.config().with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
     Bucketful b = Bucketful.start(3, barrier, StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
+    onlySees(s, "c1", leader);
+    s.await(s.client(1).get(1, consistency)); // so that its next read goes straight to L
     final long n = b.next();
     Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
     Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
@@ -259,10 +270,12 @@ public final class ReaderInterleavingsTest {
     }
     assertThat(shown.value()).as("a follower found it in the bucket").isEqualTo(11);
     assertThat(leader.commitSlot()).isLessThan(n);
-    Pending read = s.client(1).get(1); // which knows the leader
+    s.run(Duration.ofMillis(200));
+    Pending read = s.client(1).get(1, consistency);
     s.run(Duration.ofMillis(500));
     assertThat(read.isDone()).as("L does not answer without slot n").isFalse();
     readBack.release();
+    s.heal();
     s.await(first);
     s.await(read);
     assertThat(read.value()).isEqualTo(11);
