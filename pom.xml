@@ -112,7 +112,7 @@
 
     <!-- Tests: which tags run, how they log, how much memory they get -->
     <test.groups/>
-    <test.groups.excluded>slow,ceph,stock,tools,browser</test.groups.excluded>
+    <test.groups.excluded>full,slow,ceph,stock,tools,browser</test.groups.excluded>
     <test.heap>1g</test.heap>
     <!-- Most tests are over before the second compiler of the JVM has earned what it takes; those of
          the profile soak are not. -->
@@ -919,6 +919,19 @@
         <build.dir>${project.basedir}/target/warn</build.dir>
         <werror>-g</werror>
         <errorprone.tests>-XepDisableWarningsInGeneratedCode</errorprone.tests>
+      </properties>
+    </profile>
+    <!-- Also the tests that ten minutes on two cores have no room for, as CI runs them. Active with
+         -Dtest too, so that a test that is named is not passed over. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.groups.excluded>slow,ceph,stock,tools,browser</test.groups.excluded>
       </properties>
     </profile>
     <!-- The long tests only: hours of seeds, kill -9 loops. -->

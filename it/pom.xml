@@ -110,6 +110,7 @@
             </goals>
             <configuration>
               <target>
+                <echo level="info">Mutants and the longer runs of whole programs are a profile: mvn -Pfull verify.</echo>
                 <echo level="info">The lab and its browser tests are a profile: mvn -Plab,browser verify (needs Chromium).</echo>
               </target>
             </configuration>

@@ -16,8 +16,10 @@ import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Each rule of Paxos is missed by somebody. */
+@Tag("full")
 final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {

@@ -23,8 +23,10 @@ import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Each rule of Raft is missed by somebody. */
+@Tag("full")
 final class RaftMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {

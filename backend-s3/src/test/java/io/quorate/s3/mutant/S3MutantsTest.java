@@ -21,8 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /** Each rule of the protocol is missed by somebody. */
+@Tag("full")
 final class S3MutantsTest implements MutantSuite {
 
   /** A group drawn from the seed under faults drawn from the seed. */

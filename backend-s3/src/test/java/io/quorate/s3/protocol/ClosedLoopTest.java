@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.protocol.ClosedLoop.Pace;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands a second by PUTs a second, on the latencies of S3 Standard; a PUT takes 45 ms. */
+@Tag("full")
 final class ClosedLoopTest {
 
   private static Pace run(int callers, int lingerMs, int putsPerSecond, int microsEach) {

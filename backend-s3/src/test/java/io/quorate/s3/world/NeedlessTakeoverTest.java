@@ -9,10 +9,12 @@ import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that is in trouble is so for all replicas: nobody would lead better than the leader. */
+@Tag("full")
 final class NeedlessTakeoverTest {
   private static final String[] TROUBLES = {
     "store-throttle by 10",

@@ -29,8 +29,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /** Each rule of VSR is missed by somebody. */
+@Tag("full")
 final class VsrMutantsTest implements MutantSuite {
 
   /** A group drawn from the seed under faults drawn from the seed. */

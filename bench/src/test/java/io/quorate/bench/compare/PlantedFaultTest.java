@@ -16,9 +16,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A contender that cheats is found out by the comparison as a whole. */
+@Tag("full")
 final class PlantedFaultTest {
   private static final int CLIENTS = 4;
   private static final int CHEATED_COMMAND = 1000;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quorate compare}, with times that are too short for figures but not for faults. */
 @Timeout(300)
+@Tag("full")
 class ComparisonTest {
   @TempDir private Path folder;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What each {@code run.sh} starts ends with 0, and leaves nothing behind. */
 @Timeout(600)
+@Tag("full")
 class SampleRunsTest {
   private static final Path SAMPLES = Path.of(System.getProperty("quorate.root"), "samples");
   private static final Pattern MAIN = Pattern.compile("QUORATE_MAIN=(\\S+)");

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Groups on stores that behave as their documentation says; docs/object-stores.md names them. */
 @Timeout(300)
+@Tag("full")
 final class DocumentedStoresTest {
   private static final int KEYS = 2_000;
 

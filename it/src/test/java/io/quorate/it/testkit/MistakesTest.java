@@ -12,6 +12,7 @@ import io.quorate.sim.machine.Cause;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The test kit for users' state machines: a sound one passes, and beginners' mistakes are named.
  */
+@Tag("full")
 final class MistakesTest {
 
   private static MachineSimulation<Stock, byte[], byte[]> tried(
