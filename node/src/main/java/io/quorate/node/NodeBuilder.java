@@ -14,6 +14,7 @@ import io.quorate.core.port.CommandTracer;
 import io.quorate.core.runtime.EffectThreads;
 import io.quorate.core.runtime.EffectThreads.Registered;
 import io.quorate.core.runtime.RoleWatch;
+import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,15 +116,16 @@ public final class NodeBuilder {
 
   /** As {@link QuorateNode#start(QuorateConfig, StateMachine)}. */
   public QuorateNode start() {
-    return start(UnaryOperator.identity());
+    return start(UnaryOperator.identity(), UnaryOperator.identity());
   }
 
-  QuorateNode start(UnaryOperator<StorageEngine> disk) {
+  QuorateNode start(UnaryOperator<StorageEngine> disk, UnaryOperator<Network> wires) {
     return QuorateNode.start(
         new QuorateModule(
             config,
             stateMachine,
             disk,
+            wires,
             new EffectThreads(effects),
             new RoleWatch.Users(listeners, duties),
             tracer));

@@ -38,6 +38,7 @@ public final class QuorateModule extends PrivateModule {
   private final QuorateConfig config;
   private final StateMachine stateMachine;
   private final UnaryOperator<StorageEngine> disk;
+  private final UnaryOperator<Network> wires;
   private final EffectHost effects;
   private final RoleWatch.Users roles;
   private final @Nullable CommandTracer tracer;
@@ -48,6 +49,7 @@ public final class QuorateModule extends PrivateModule {
         config,
         stateMachine,
         UnaryOperator.identity(),
+        UnaryOperator.identity(),
         EffectHost.NONE,
         RoleWatch.Users.NONE,
         null);
@@ -57,12 +59,14 @@ public final class QuorateModule extends PrivateModule {
       QuorateConfig config,
       StateMachine stateMachine,
       UnaryOperator<StorageEngine> disk,
+      UnaryOperator<Network> wires,
       EffectHost effects,
       RoleWatch.Users roles,
       @Nullable CommandTracer tracer) {
     this.config = config;
     this.stateMachine = stateMachine;
     this.disk = disk;
+    this.wires = wires;
     this.effects = effects;
     this.roles = roles;
     this.tracer = tracer;
@@ -90,7 +94,7 @@ public final class QuorateModule extends PrivateModule {
         backend,
         disk.apply(storage),
         objects.orElse(null),
-        network,
+        wires.apply(network),
         clock,
         effects,
         withBackups(backups),

@@ -166,7 +166,16 @@ public final class QuorateNode implements AutoCloseable {
    */
   public static QuorateNode start(
       QuorateConfig config, StateMachine stateMachine, UnaryOperator<StorageEngine> disk) {
-    return new NodeBuilder(config, stateMachine).start(disk);
+    return start(config, stateMachine, disk, UnaryOperator.identity());
+  }
+
+  /** The same, with something between the replica and its {@link Network} too. */
+  public static QuorateNode start(
+      QuorateConfig config,
+      StateMachine stateMachine,
+      UnaryOperator<StorageEngine> disk,
+      UnaryOperator<Network> wires) {
+    return new NodeBuilder(config, stateMachine).start(disk, wires);
   }
 
   static QuorateNode start(QuorateModule module) {

@@ -61,6 +61,11 @@ public record GroupSetup(
     return ports.stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
+  /** Whether replicas reach each other through {@link Links}. */
+  boolean isWired() {
+    return !doors.get(0).equals(ports);
+  }
+
   /** A state machine for one replica of the group. */
   public CounterMachine machine() {
     return new CounterMachine(keys, clients);

@@ -109,7 +109,10 @@ final class QuorateContender implements Contender {
     StallableDisk disk = new StallableDisk();
     return new Node(
         QuorateNode.start(
-            config(setup, node, setup.doors().get(node - 1)), setup.machine(), disk::under),
+            config(setup, node, setup.doors().get(node - 1)),
+            setup.machine(),
+            disk::under,
+            network -> setup.isWired() ? new WiredNetwork(network) : network),
         disk);
   }
 

@@ -79,9 +79,8 @@ final class ReplicaGroup implements ContenderGroup {
             isHere() ? contender.start(setup, node) : ProcessReplica.start(setup, node, logs));
       }
       // A client that misses a replica goes where the others reach it: through a wire that is cut.
-      boolean wired = !setup.doors().get(0).equals(setup.ports());
       for (Replica replica : replicas.values()) {
-        if (wired && replica instanceof ProcessReplica process) {
+        if (setup.isWired() && replica instanceof ProcessReplica process) {
           process.awaitStart();
         }
       }

@@ -160,6 +160,23 @@ final class ContendersTest {
     assertThat(measured.fault()).startsWith("cut off the leader n");
   }
 
+  /** Replicas of S3 learn addresses from the bucket; these must not lead past the cut. */
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void aLeaderThatIsCutOffIsReplaced(String backend) throws InterruptedException {
+    Measured measured =
+        run(
+            Asked.of(backend)
+                .lasting(Duration.ofMillis(500), Duration.ofSeconds(backend.equals("s3") ? 10 : 6))
+                .ratePerSecond(100)
+                .fault(Fault.PARTITION_LEADER)
+                .report(Path.of("target", "compare-report"))
+                .options());
+
+    assertThat(measured.leaderChanges().orElseThrow()).isPositive();
+  }
+
   @Tag("slow")
   @Test
   void aThrottlingStoreLosesNothing() throws InterruptedException {
