@@ -375,4 +375,14 @@ final class VsrMutants {
             "lead the old members (rule: Know the members before the view begins)")
         .replace(VSR, GATHERING, "!log.membersUnread()", "true");
   }
+
+  /** A superblock that may be older than the log must fit it all the same. */
+  static SourceMutant oldTargetBelieved() {
+    return SourceMutant.named("believe the target of a superblock that may be an old one")
+        .replace(
+            "backend-vsr",
+            "io.quorate.vsr.protocol.log.VsrLog",
+            " || state.memory() == Memory.PROMISES_LOST,",
+            ",");
+  }
 }

@@ -57,9 +57,25 @@ final class VsrMutantsTest implements MutantSuite {
     }
   }
 
+  /** The same kind of world for as long as {@code quorate sim} runs it. */
+  static final class Minute implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return Simulation.of(VsrWorlds.swarm())
+          .time(Duration.ofSeconds(60))
+          .seed(seed)
+          .run()
+          .failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        new MutantCase(
+            VsrMutants.oldTargetBelieved(),
+            new Worlds(Minute.class, 140091, 1),
+            "does not begin with what is here"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             StateTransferTest.class,

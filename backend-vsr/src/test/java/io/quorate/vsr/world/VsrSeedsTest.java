@@ -64,8 +64,9 @@ final class VsrSeedsTest implements SwarmContract {
   // 217: a primary of a view that was overtaken began it late; nothing can be committed there.
   // 195: a snapshot of which the log has the last entry, and a conflict behind it on disk only.
   // 524: a vote left before its view was durable, and only a replica without a voice knew of it.
+  // 140091: the superblock before the last one came back, and aimed at a log that was replaced.
   @ParameterizedTest
-  @ValueSource(longs = {195, 217, 524})
+  @ValueSource(longs = {195, 217, 524, 140091})
   void seedsThatOnceFailed(long seed) {
     SimResult result = SWARM.time(Duration.ofSeconds(60)).seed(seed).run();
     assertThat(result.failure()).as(result.report()).isNull();

@@ -75,9 +75,10 @@ public final class VsrLog {
     if (aim != null && aim.op() > last() && aim.base() <= last()) {
       // A snapshot of a later view may have been stored before that view's log was installed. What
       // it contradicts was never committed, and never acknowledged here, where it never was.
+      // And if promises are lost, the superblock may be older than the log.
       boolean fits = aim.viewAt(last()) == viewAt(last());
       Check.that(
-          fits || isSnapshot(last()),
+          fits || isSnapshot(last()) || state.memory() == Memory.PROMISES_LOST,
           "the log of view %s does not begin with what is here, up to %s",
           lastNormalView,
           last());
