@@ -16,9 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface StateMachine {
 
-  /** Name written into snapshots; a replica refuses a snapshot of another state machine. */
+  /**
+   * Returns the name that is written into snapshots; a replica refuses a snapshot of another state
+   * machine. The default is the name of the class. For a subclass that a framework such as Guice or
+   * Spring has generated, it is the name of the class that the subclass was generated from.
+   */
   default String name() {
-    return getClass().getName();
+    return StateMachineNames.of(getClass());
   }
 
   /**

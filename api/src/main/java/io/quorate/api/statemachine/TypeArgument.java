@@ -13,14 +13,8 @@ final class TypeArgument extends ClassValue<Codec<?>> {
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> machine) {
-          try {
-            return !machine
-                .getMethod("query", byte[].class)
-                .getDeclaringClass()
-                .equals(TypedStateMachine.class);
-          } catch (NoSuchMethodException e) {
-            throw new IllegalStateException(e); // every state machine has it
-          }
+          // A generated subclass overrides every method that has an interceptor.
+          return overrides(StateMachineNames.userClass(machine), "query", byte[].class);
         }
       };
 
@@ -36,6 +30,22 @@ final class TypeArgument extends ClassValue<Codec<?>> {
 
   static boolean answersBytes(Class<?> machine) {
     return ANSWERS_BYTES.get(machine);
+  }
+
+  /** Returns whether a class replaces the default codec for this type argument. */
+  boolean isOverriddenIn(Class<?> machine) {
+    return overrides(machine, method);
+  }
+
+  private static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
+    try {
+      return !machine
+          .getMethod(method, parameters)
+          .getDeclaringClass()
+          .equals(TypedStateMachine.class);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException(e); // every typed state machine has it
+    }
   }
 
   /** The same codec at each call. */

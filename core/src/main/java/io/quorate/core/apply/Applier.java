@@ -81,6 +81,12 @@ public final class Applier {
   private byte[] configuration = NOTHING;
   private boolean broken;
 
+  /**
+   * The state machine's name in the last restored snapshot. Later snapshots keep it: it may be the
+   * name of a generated subclass, and replicas of an earlier release accept only that exact name.
+   */
+  private @Nullable String restoredName;
+
   /** Why the command executed last has no result; null if it has one. */
   private @Nullable String failure;
 
@@ -313,7 +319,7 @@ public final class Applier {
     SnapshotHeader header =
         new SnapshotHeader(
             group,
-            stateMachine.name(),
+            restoredName == null ? stateMachine.name() : restoredName,
             stateMachine.version(),
             appliedSlot,
             appliedEpoch,
@@ -358,6 +364,7 @@ public final class Applier {
     appliedIndex = header.lastIndex();
     timeFloorNanos = header.timeFloorNanos();
     configuration = header.configuration();
+    restoredName = header.stateMachine();
     broken = false;
   }
 

@@ -4,6 +4,7 @@ package io.quorate.core.apply;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.api.statemachine.StateMachineNames;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.outbox.FrozenOutbox;
 import io.quorate.core.outbox.Outbox;
@@ -33,7 +34,7 @@ final class SavedParts {
             + header.stateMachine()
             + " version "
             + header.version();
-    if (!header.stateMachine().equals(stateMachine.name())) {
+    if (!StateMachineNames.matches(header.stateMachine(), stateMachine.name())) {
       throw new SnapshotMismatch(
           written + ", this is " + stateMachine.name() + ": start the replica with the former");
     }

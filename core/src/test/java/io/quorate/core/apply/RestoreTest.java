@@ -185,7 +185,11 @@ class RestoreTest {
   }
 
   private static Applier someState() {
-    var applier = new Applier(GROUP, new Tally(), LIMITS);
+    return someState(new Tally());
+  }
+
+  private static Applier someState(Tally tally) {
+    var applier = new Applier(GROUP, tally, LIMITS);
     for (Entry entry : randomLog(9, 40)) {
       applier.apply(entry, null);
     }
@@ -290,6 +294,15 @@ class RestoreTest {
     assertThatThrownBy(applier::capture).isInstanceOf(InvariantViolation.class);
     applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
     assertThat(take(applier).bytes).isEqualTo(snapshot.bytes);
+  }
+
+  @Test
+  void aGeneratedNameIsAcceptedAndKeptForReplicasOfAnEarlierRelease() throws IOException {
+    Snapshot old = take(someState(new Tally("Tally$$EnhancerByGuice$$1a2b", 1)));
+
+    assertThat(take(restored(old, new Tally("Tally", 1))).bytes).isEqualTo(old.bytes);
+    assertThatThrownBy(() -> restored(old, new Tally("Other", 1)))
+        .isInstanceOf(SnapshotMismatch.class);
   }
 
   @Test
