@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import io.quorate.api.NodeId;
@@ -71,7 +72,7 @@ public final class ConfigBuilder {
    * @throws ConfigurationException with everything that is wrong with it
    */
   public QuorateConfig node(String node) {
-    return new ConfigReader(ConfigSource.values(settings)).node(NodeId.of(node));
+    return new ConfigReader(values()).node(NodeId.of(node));
   }
 
   /**
@@ -82,8 +83,7 @@ public final class ConfigBuilder {
    * @throws ConfigurationException with everything that is wrong with it
    */
   public QuorateConfig joining(String node, String address) {
-    return new ConfigReader(ConfigSource.values(settings))
-        .newcomer(NodeId.of(node), Endpoint.parse(address));
+    return new ConfigReader(values()).newcomer(NodeId.of(node), Endpoint.parse(address));
   }
 
   /**
@@ -92,6 +92,11 @@ public final class ConfigBuilder {
    * @throws ConfigurationException with everything that is wrong with it
    */
   public GroupConfig clients() {
-    return ConfigReader.group(ConfigSource.values(settings));
+    return ConfigReader.group(values());
+  }
+
+  /** Returns an immutable copy of the settings. */
+  Config values() {
+    return ConfigSource.values(settings);
   }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Where settings come from: file, environment, system properties, overrides. */
 final class ConfigSource {
@@ -75,6 +76,11 @@ final class ConfigSource {
     } catch (ConfigException e) {
       throw new ConfigurationException("these settings do not go together: " + firstSentence(e));
     }
+  }
+
+  /** Adds a value for {@code quorate.backend} that applies if the settings have none. */
+  static Config withDefaultBackend(Config settings, @Nullable String backend) {
+    return backend == null ? settings : settings.withFallback(values(Map.of("backend", backend)));
   }
 
   private static Config parse(Path file) {

@@ -7,56 +7,88 @@ import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
+import io.quorate.api.error.Closed;
 import io.quorate.api.watch.Watch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** A log that many use and none of them owns: closing it changes nothing. */
-record LentLog(ReplicatedLog owned) implements ReplicatedLog {
+/**
+ * A shared log that forwards every call to the log of a node or client. Its users do not own it, so
+ * {@link #close} does nothing.
+ *
+ * @param target asked at every call; throws {@link Closed} while there is no log
+ */
+record LentLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
+  static LentLog of(ReplicatedLog owned) {
+    return new LentLog(() -> owned);
+  }
+
+  private <T> CompletableFuture<T> forward(Function<ReplicatedLog, CompletableFuture<T>> call) {
+    ReplicatedLog log;
+    try {
+      log = target.get();
+    } catch (Closed e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return call.apply(log);
+  }
+
+  @Override
+  public CompletableFuture<Session> openSession() {
+    return forward(ReplicatedLog::openSession);
+  }
+
   @Override
   public CompletableFuture<Session> openSession(SessionOptions options) {
-    return owned.openSession(options);
+    return forward(log -> log.openSession(options));
   }
 
   @Override
   public CompletableFuture<Session> openSession(SessionOptions options, Duration timeout) {
-    return owned.openSession(options, timeout);
+    return forward(log -> log.openSession(options, timeout));
   }
 
   @Override
   public CompletableFuture<Receipt> submitIdempotent(byte[] command) {
-    return owned.submitIdempotent(command);
+    return forward(log -> log.submitIdempotent(command));
   }
 
   @Override
   public CompletableFuture<Receipt> submitIdempotent(byte[] command, Duration timeout) {
-    return owned.submitIdempotent(command, timeout);
+    return forward(log -> log.submitIdempotent(command, timeout));
   }
 
   @Override
   public CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
-    return owned.submitAs(epoch, command);
+    return forward(log -> log.submitAs(epoch, command));
   }
 
   @Override
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
-    return owned.repeat(ticket);
+    return forward(log -> log.repeat(ticket));
   }
 
   @Override
   public CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency) {
-    return owned.read(query, consistency);
+    return forward(log -> log.read(query, consistency));
   }
 
   @Override
   public CompletableFuture<byte[]> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return owned.read(query, consistency, timeout);
+    return forward(log -> log.read(query, consistency, timeout));
+  }
+
+  @Override
+  public Watch watch(long fromIndex) {
+    return target.get().watch(fromIndex);
   }
 
   @Override
   public Watch watch(long fromIndex, int fromOrdinal) {
-    return owned.watch(fromIndex, fromOrdinal);
+    return target.get().watch(fromIndex, fromOrdinal);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.quorate.core.port.CommandTracer;
 import io.quorate.core.runtime.EffectThreads;
 import io.quorate.core.runtime.EffectThreads.Registered;
 import io.quorate.core.runtime.RoleWatch;
+import io.quorate.core.runtime.SystemClock;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import java.util.ArrayList;
@@ -120,14 +121,21 @@ public final class NodeBuilder {
   }
 
   QuorateNode start(UnaryOperator<StorageEngine> disk, UnaryOperator<Network> wires) {
-    return QuorateNode.start(
-        new QuorateModule(
-            config,
-            stateMachine,
-            disk,
-            wires,
-            new EffectThreads(effects),
-            new RoleWatch.Users(listeners, duties),
-            tracer));
+    Plugins configured = Plugins.of(config);
+    Plugins plugins =
+        new Plugins(
+            configured.backend(),
+            disk.apply(configured.storage()),
+            configured.objects(),
+            wires.apply(configured.network()));
+    Application application = application();
+    QuorateNode node = new QuorateNode(config, plugins, new SystemClock(), () -> application);
+    node.start();
+    return node;
+  }
+
+  Application application() {
+    return new Application(
+        stateMachine, new EffectThreads(effects), new RoleWatch.Users(listeners, duties), tracer);
   }
 }

@@ -59,11 +59,10 @@ public final class QuorateClient implements AutoCloseable {
   private final MemberDirectory directory;
   private final LogClient log;
 
-  private QuorateClient(GroupConfig group, Network network, ClientOptions options) {
+  QuorateClient(GroupConfig group, Network network, Clock clock, ClientOptions options) {
     this.group = group;
     this.network = network;
     this.directory = new MemberDirectory(group, network);
-    Clock clock = new SystemClock();
     this.log =
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
   }
@@ -80,7 +79,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** As {@link #connect(GroupConfig, ClientSettings)}, with the options that the runtime takes. */
   public static QuorateClient connect(GroupConfig group, ClientOptions options) {
-    return new QuorateClient(group, network(group.transport()), options);
+    return new QuorateClient(group, network(group.transport()), new SystemClock(), options);
   }
 
   /**
@@ -120,7 +119,8 @@ public final class QuorateClient implements AutoCloseable {
       List<Endpoint> endpoints, Map<String, String> settings, ClientOptions options) {
     Module transport = ConfigReader.transport(settings);
     Network network = network(transport);
-    return new QuorateClient(learn(endpoints, network, transport, options), network, options);
+    return new QuorateClient(
+        learn(endpoints, network, transport, options), network, new SystemClock(), options);
   }
 
   private static GroupConfig learn(

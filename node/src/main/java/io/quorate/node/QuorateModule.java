@@ -2,112 +2,423 @@
 
 package io.quorate.node;
 
+import com.google.inject.Binder;
+import com.google.inject.Injector;
+import com.google.inject.Key;
 import com.google.inject.PrivateModule;
-import com.google.inject.Provides;
-import com.google.inject.Singleton;
-import com.google.inject.multibindings.OptionalBinder;
+import com.google.inject.Provider;
+import com.google.inject.Scopes;
+import com.google.inject.name.Names;
+import com.typesafe.config.Config;
 import io.quorate.api.Lead;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.RoleChange;
+import io.quorate.api.effect.Effect;
+import io.quorate.api.effect.EffectHandler;
+import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.metrics.BackupHealth;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
-import io.quorate.core.port.EffectHost;
-import io.quorate.core.runtime.RoleWatch;
 import io.quorate.core.runtime.SystemClock;
+import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
+import java.lang.annotation.Annotation;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica for users who wire with Guice: exposes {@link QuorateNode}, not yet started, and
- * nothing else. The owner calls {@link QuorateNode#start()} and {@link QuorateNode#close()}.
+ * A Guice module for one replica. The application's injector creates the state machine, the effect
+ * handlers, the role listeners and the leader tasks.
  *
  * <pre>{@code
- * Injector injector = Guice.createInjector(new QuorateModule(config, new Inventory()));
- * QuorateNode node = injector.getInstance(QuorateNode.class);
- * node.start();
+ * Injector injector = Guice.createInjector(
+ *     QuorateModule.builder(config).stateMachine(Shop.class).effect("payments", Bank.class).build(),
+ *     new ShopModule());
+ * try (QuorateNode node = injector.getInstance(QuorateNode.class)) {
+ *   node.start();
+ *   injector.getInstance(Checkout.class).run();
+ * }
  * }</pre>
+ *
+ * <p>Binds {@link QuorateNode}, {@link ReplicatedLog} and, for a typed state machine, {@code
+ * TypedLog<C, R, Q>}. Creating the injector opens no file and no port: the application calls {@link
+ * QuorateNode#start()} and {@link QuorateNode#close()}. The logs can be injected at any time. While
+ * the node is not running, their calls fail with {@link io.quorate.api.error.Closed}. Closing an
+ * injected log does nothing.
+ *
+ * <p>Tests can replace {@link StorageEngine}, {@link ObjectStorage}, {@link Network} and {@link
+ * Clock} with {@code Modules.override}.
+ *
+ * @see BackendModule
+ * @see QuorateClientModule
  */
 public final class QuorateModule extends PrivateModule {
-  private final QuorateConfig config;
-  private final StateMachine stateMachine;
-  private final UnaryOperator<StorageEngine> disk;
-  private final UnaryOperator<Network> wires;
-  private final EffectHost effects;
-  private final RoleWatch.Users roles;
-  private final @Nullable CommandTracer tracer;
+  private static final String LOG_SOURCE =
+      "QuorateModule (remove your own binding of ReplicatedLog, or use Modules.override)";
 
-  /** A replica of this state machine with this configuration. */
-  public QuorateModule(QuorateConfig config, StateMachine stateMachine) {
-    this(
-        config,
-        stateMachine,
-        UnaryOperator.identity(),
-        UnaryOperator.identity(),
-        EffectHost.NONE,
-        RoleWatch.Users.NONE,
-        null);
+  private final Function<@Nullable String, QuorateConfig> configReader;
+  private final GroupKeys keys;
+  private final Component<StateMachine> stateMachine;
+  private final List<Extension<?>> extensions;
+  private final boolean bindsTypedLog;
+
+  /** An effect handler, listener, task or tracer, and how to add it to the node. */
+  private record Extension<T>(Component<T> component, Registration<T> registration) {
+    BiConsumer<NodeBuilder, QuorateNode> bind(Binder binder, int number) {
+      Provider<T> provider = component.bind(binder, "extension " + number);
+      return (builder, node) -> registration.add(builder, provider.get(), node);
+    }
   }
 
-  QuorateModule(
-      QuorateConfig config,
-      StateMachine stateMachine,
-      UnaryOperator<StorageEngine> disk,
-      UnaryOperator<Network> wires,
-      EffectHost effects,
-      RoleWatch.Users roles,
-      @Nullable CommandTracer tracer) {
-    this.config = config;
-    this.stateMachine = stateMachine;
-    this.disk = disk;
-    this.wires = wires;
-    this.effects = effects;
-    this.roles = roles;
-    this.tracer = tracer;
+  private interface Registration<T> {
+    void add(NodeBuilder builder, T extension, QuorateNode node);
+  }
+
+  /**
+   * Creates a module for a replica of an existing state machine. Unlike the {@linkplain
+   * #builder(QuorateConfig) builder}, it binds no {@code TypedLog}.
+   */
+  public QuorateModule(QuorateConfig config, StateMachine stateMachine) {
+    // Programs that use this constructor may have their own binding of TypedLog.
+    this(builder(config).stateMachine(stateMachine), false);
+  }
+
+  private QuorateModule(Builder builder, boolean bindsTypedLog) {
+    if (builder.stateMachine == null) {
+      throw new IllegalStateException("the module has no state machine. Call stateMachine().");
+    }
+    this.configReader = builder.configReader;
+    this.keys = builder.keys;
+    this.stateMachine = builder.stateMachine;
+    this.extensions = List.copyOf(builder.extensions);
+    this.bindsTypedLog = bindsTypedLog;
+  }
+
+  /** Returns a builder for a replica with a complete configuration, which names its backend. */
+  public static Builder builder(QuorateConfig config) {
+    Objects.requireNonNull(config, "config");
+    return new Builder(backend -> config);
+  }
+
+  /**
+   * Returns a builder for a replica whose settings may leave the backend to a {@link
+   * BackendModule}. The settings are copied now and checked when the injector is created.
+   */
+  public static Builder builder(ConfigBuilder settings, String node) {
+    Config values = settings.values();
+    NodeId id = NodeId.of(node);
+    return new Builder(
+        backend -> new ConfigReader(ConfigSource.withDefaultBackend(values, backend)).node(id));
+  }
+
+  /**
+   * Returns a builder for a replica whose file may leave the backend to a {@link BackendModule}.
+   * The file is read when the injector is created, as by {@link QuorateConfig#load(Path, NodeId)}.
+   */
+  public static Builder builder(Path file, String node) {
+    Objects.requireNonNull(file, "file");
+    NodeId id = NodeId.of(node);
+    return new Builder(backend ->
+        new ConfigReader(
+                () -> ConfigSource.withDefaultBackend(ConfigSource.read(file, Map.of()), backend))
+            .node(id));
   }
 
   @Override
   protected void configure() {
-    requireBinding(Backend.class);
-    requireBinding(StorageEngine.class);
-    requireBinding(Network.class);
-    OptionalBinder.newOptionalBinder(binder(), ObjectStorage.class);
-    config.plugins().forEach(this::install);
-    expose(QuorateNode.class);
-  }
+    Provider<Injector> injector = getProvider(Injector.class);
+    Provider<QuorateConfig> config =
+        bindPrivately(
+            QuorateConfig.class, () -> BackendModule.read(injector.get(), keys, configReader));
+    Provider<Plugins> plugins = bindPlugins(config);
+    Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
+    Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
+    Provider<Application> application = bindApplication(config, machine, node);
 
-  @Provides
-  @Singleton
-  QuorateNode node(
-      Backend backend, StorageEngine storage, Optional<ObjectStorage> objects, Network network) {
-    Clock clock = new SystemClock();
-    BackupHealth backups = new BackupHealth();
-    return new QuorateNode(
-        config,
-        stateMachine,
-        backend,
-        disk.apply(storage),
-        objects.orElse(null),
-        wires.apply(network),
-        clock,
-        effects,
-        withBackups(backups),
-        backups,
-        tracer);
-  }
+    // The node asks for the application only when it starts. Therefore handlers, listeners and
+    // tasks can inject the node and its logs without a dependency cycle.
+    Provider<Clock> clock = getProvider(keys.of(Clock.class));
+    keys.expose(binder(), Clock.class).toInstance(new SystemClock());
+    keys.expose(binder(), QuorateNode.class)
+        .toProvider(
+            () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
+        .in(Scopes.SINGLETON);
 
-  private RoleWatch.Users withBackups(BackupHealth backups) {
-    if (config.backupSchedule().isEmpty()) {
-      return roles;
+    // Guice prints the source if the application binds the same key.
+    keys.expose(binder().withSource(LOG_SOURCE), ReplicatedLog.class)
+        .toProvider(() -> new LentLog(node.get()::runningLog))
+        .in(Scopes.SINGLETON);
+    if (bindsTypedLog) {
+      TypedLogs.key(keys, stateMachine.key().getTypeLiteral())
+          .ifPresent(key -> TypedLogs.expose(binder(), keys, key, TypedLogs.codecsOf(machine)));
     }
-    List<Lead.Duty> duties = new ArrayList<>(roles.duties());
-    duties.add(new BackupDuty(config.groupConfig(), config.backupSchedule().get(), backups));
-    return new RoleWatch.Users(roles.listeners(), duties);
+  }
+
+  /** Binds each configured part to its own key, and returns the parts after all overrides. */
+  private Provider<Plugins> bindPlugins(Provider<QuorateConfig> config) {
+    Provider<Plugins> configured = bindPrivately(Plugins.class, () -> Plugins.of(config.get()));
+    bind(keys.of(Backend.class)).toProvider(() -> configured.get().backend());
+    keys.expose(binder(), StorageEngine.class).toProvider(() -> configured.get().storage());
+    keys.expose(binder(), ObjectStorage.class).toProvider(() -> configured.get().objects());
+    keys.expose(binder(), Network.class).toProvider(() -> configured.get().network());
+
+    Provider<Backend> backend = getProvider(keys.of(Backend.class));
+    Provider<StorageEngine> storage = getProvider(keys.of(StorageEngine.class));
+    Provider<ObjectStorage> objects = getProvider(keys.of(ObjectStorage.class));
+    Provider<Network> network = getProvider(keys.of(Network.class));
+    return () -> {
+      Backend actual = backend.get();
+      if (!actual.name().equals(configured.get().backend().name())) {
+        throw new ConfigurationException(
+            "quorate.backend is %s, but Backend is bound to %s. Change the setting instead of the binding."
+                .formatted(config.get().backend(), actual.name()));
+      }
+      return new Plugins(actual, storage.get(), objects.get(), network.get());
+    };
+  }
+
+  private Provider<Application> bindApplication(
+      Provider<QuorateConfig> config, Provider<StateMachine> machine, Provider<QuorateNode> node) {
+    keys.expose(binder(), StateMachineOwner.class)
+        .toProvider(() -> new StateMachineOwner(config.get(), machine.get()))
+        .in(Scopes.SINGLETON);
+    Provider<StateMachineOwner> owner = getProvider(keys.of(StateMachineOwner.class));
+    Provider<Injector> injector = getProvider(Injector.class);
+    List<BiConsumer<NodeBuilder, QuorateNode>> bound = new ArrayList<>();
+    for (Extension<?> extension : extensions) {
+      bound.add(extension.bind(binder(), bound.size() + 1));
+    }
+    // Eager in every stage, so that creating the injector reports any error in the wiring.
+    bind(privateKey(Application.class))
+        .toProvider(() -> {
+          QuorateNode target = node.get();
+          owner.get().requireExclusive(injector.get());
+          NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
+          bound.forEach(extension -> extension.accept(builder, target));
+          return builder.application();
+        })
+        .asEagerSingleton();
+    return getProvider(privateKey(Application.class));
+  }
+
+  private <T> Provider<T> bindPrivately(Class<T> type, Provider<T> provider) {
+    bind(privateKey(type)).toProvider(provider).in(Scopes.SINGLETON);
+    return getProvider(privateKey(type));
+  }
+
+  /** Returns a key that cannot conflict with the application's own binding of the type. */
+  private static <T> Key<T> privateKey(Class<T> type) {
+    return Key.get(type, Names.named(QuorateModule.class.getName()));
+  }
+
+  /**
+   * Builds a {@link QuorateModule}. Not thread-safe.
+   *
+   * <p>The injector creates each class or key once for this module, unless its scope says
+   * otherwise. The classes need no explicit binding.
+   */
+  public static final class Builder {
+    private final Function<@Nullable String, QuorateConfig> configReader;
+    private final List<Extension<?>> extensions = new ArrayList<>();
+    private final Set<String> effectTypes = new HashSet<>();
+    private GroupKeys keys = GroupKeys.UNANNOTATED;
+    private @Nullable Component<StateMachine> stateMachine;
+    private boolean traced;
+
+    private Builder(Function<@Nullable String, QuorateConfig> configReader) {
+      this.configReader = configReader;
+    }
+
+    /**
+     * Sets the state machine; required. Two replicas must not share an instance, so creating the
+     * injector fails if two modules name the same singleton.
+     */
+    public Builder stateMachine(Class<? extends StateMachine> type) {
+      return stateMachine(Key.get(type));
+    }
+
+    /** Like {@link #stateMachine(Class)}, for the state machine that is bound to a key. */
+    public Builder stateMachine(Key<? extends StateMachine> key) {
+      setStateMachine(Component.of(key));
+      return this;
+    }
+
+    /**
+     * Like {@link #stateMachine(Class)}, for an existing state machine. Its members are not
+     * injected.
+     */
+    public Builder stateMachine(StateMachine instance) {
+      setStateMachine(Component.ofInstance(instance));
+      return this;
+    }
+
+    /** Like {@link #effect(String, Class, EffectOptions)}, with the default options. */
+    public Builder effect(String type, Class<? extends EffectHandler> handler) {
+      return effect(type, handler, EffectOptions.DEFAULT);
+    }
+
+    /**
+     * Adds the handler for effects of a type, see {@link NodeBuilder#effects(String, EffectHandler,
+     * EffectOptions)}.
+     *
+     * @throws IllegalArgumentException if the type is invalid or already has a handler
+     */
+    public Builder effect(
+        String type, Class<? extends EffectHandler> handler, EffectOptions options) {
+      return effect(type, Key.get(handler), options);
+    }
+
+    /** Like {@link #effect(String, Key, EffectOptions)}, with the default options. */
+    public Builder effect(String type, Key<? extends EffectHandler> handler) {
+      return effect(type, handler, EffectOptions.DEFAULT);
+    }
+
+    /** Adds the handler that is bound to a key. */
+    public Builder effect(
+        String type, Key<? extends EffectHandler> handler, EffectOptions options) {
+      return addEffect(type, Component.of(handler), options);
+    }
+
+    /** Like {@link #effect(String, EffectHandler, EffectOptions)}, with the default options. */
+    public Builder effect(String type, EffectHandler handler) {
+      return effect(type, handler, EffectOptions.DEFAULT);
+    }
+
+    /** Adds an existing handler. Its members are not injected. */
+    public Builder effect(String type, EffectHandler handler, EffectOptions options) {
+      return addEffect(type, Component.ofInstance(handler), options);
+    }
+
+    /** Adds a listener for role changes, see {@link NodeBuilder#onRole}. */
+    public Builder onRole(Class<? extends Consumer<RoleChange>> type) {
+      return onRole(Key.get(type));
+    }
+
+    /** Like {@link #onRole(Class)}, for the listener that is bound to a key. */
+    public Builder onRole(Key<? extends Consumer<RoleChange>> key) {
+      addListener(Component.of(key));
+      return this;
+    }
+
+    /** Like {@link #onRole(Class)}, for an existing listener. Its members are not injected. */
+    public Builder onRole(Consumer<RoleChange> instance) {
+      addListener(Component.ofInstance(instance));
+      return this;
+    }
+
+    /** Adds a task that runs only on the leader, see {@link NodeBuilder#whileLeading}. */
+    public Builder whileLeading(Class<? extends Lead.Duty> type) {
+      return whileLeading(Key.get(type));
+    }
+
+    /** Like {@link #whileLeading(Class)}, for the task that is bound to a key. */
+    public Builder whileLeading(Key<? extends Lead.Duty> key) {
+      addTask(Component.of(key));
+      return this;
+    }
+
+    /** Like {@link #whileLeading(Class)}, for an existing task. Its members are not injected. */
+    public Builder whileLeading(Lead.Duty instance) {
+      addTask(Component.ofInstance(instance));
+      return this;
+    }
+
+    /** Sets the tracer of commands, see {@link NodeBuilder#tracer}. */
+    public Builder tracer(Class<? extends CommandTracer> type) {
+      return tracer(Key.get(type));
+    }
+
+    /** Like {@link #tracer(Class)}, for the tracer that is bound to a key. */
+    public Builder tracer(Key<? extends CommandTracer> key) {
+      setTracer(Component.of(key));
+      return this;
+    }
+
+    /** Like {@link #tracer(Class)}, for an existing tracer. Its members are not injected. */
+    public Builder tracer(CommandTracer instance) {
+      setTracer(Component.ofInstance(instance));
+      return this;
+    }
+
+    /**
+     * Adds this binding annotation to all keys of the module, for several groups in one injector.
+     */
+    public Builder annotatedWith(Class<? extends Annotation> annotation) {
+      keys = GroupKeys.annotatedWith(annotation);
+      return this;
+    }
+
+    /** Adds this binding annotation, such as {@code Names.named("eu")}, to all keys. */
+    public Builder annotatedWith(Annotation annotation) {
+      keys = GroupKeys.annotatedWith(annotation);
+      return this;
+    }
+
+    /**
+     * Returns the module. Later changes to this builder do not affect it.
+     *
+     * @throws IllegalStateException if no state machine was set
+     */
+    public QuorateModule build() {
+      return new QuorateModule(this, true);
+    }
+
+    private void setStateMachine(Component<StateMachine> machine) {
+      if (stateMachine != null) {
+        throw new IllegalStateException("the state machine is already set");
+      }
+      stateMachine = machine;
+    }
+
+    private Builder addEffect(
+        String type, Component<EffectHandler> handler, EffectOptions options) {
+      Effect unused = Effect.of(type, new byte[0]); // validates the type
+      Objects.requireNonNull(options, "options");
+      if (!effectTypes.add(type)) {
+        throw new IllegalArgumentException("effects of type " + type + " already have a handler");
+      }
+      extensions.add(
+          new Extension<>(
+              handler,
+              (builder, each, node) -> builder.effects(type, afterStart(node, each), options)));
+      return this;
+    }
+
+    /** Pending effects can begin before start() returns, when an injected log is not usable yet. */
+    private static EffectHandler afterStart(QuorateNode node, EffectHandler handler) {
+      return (payload, attempt) -> {
+        node.awaitStart();
+        return handler.handle(payload, attempt);
+      };
+    }
+
+    private void addListener(Component<Consumer<RoleChange>> listener) {
+      extensions.add(new Extension<>(listener, (builder, each, node) -> builder.onRole(each)));
+    }
+
+    private void addTask(Component<Lead.Duty> task) {
+      extensions.add(new Extension<>(task, (builder, each, node) -> builder.whileLeading(each)));
+    }
+
+    private void setTracer(Component<CommandTracer> tracer) {
+      if (traced) {
+        throw new IllegalStateException("the tracer is already set");
+      }
+      traced = true;
+      extensions.add(new Extension<>(tracer, (builder, each, node) -> builder.tracer(each)));
+    }
   }
 }

@@ -2,10 +2,7 @@
 
 package io.quorate.node;
 
-import com.google.inject.CreationException;
-import com.google.inject.Guice;
-import com.google.inject.Stage;
-import com.google.inject.spi.Message;
+import io.quorate.api.Lead;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
@@ -22,7 +19,6 @@ import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
-import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaReport;
@@ -45,6 +41,7 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -54,9 +51,11 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,16 +84,14 @@ public final class QuorateNode implements AutoCloseable {
   private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
 
   private final QuorateConfig config;
-  private final StateMachine stateMachine;
   private final Backend backend;
   private final StorageEngine storage;
-  private final @Nullable ObjectStorage objects;
+  private final ObjectStorage objects;
   private final Network network;
   private final Clock clock;
-  private final EffectHost effects;
-  private final RoleWatch.Users roles;
-  private final BackupHealth backups;
-  private final @Nullable CommandTracer tracer;
+  private final Supplier<Application> application;
+  private final BackupHealth backups = new BackupHealth();
+  private volatile CountDownLatch starting = new CountDownLatch(0);
   private volatile @Nullable Running running;
   private volatile @Nullable Endpoint address;
   private volatile SortedMap<NodeId, Endpoint> members = Collections.emptySortedMap();
@@ -114,28 +111,14 @@ public final class QuorateNode implements AutoCloseable {
       Set<LogClient> clients) {}
 
   QuorateNode(
-      QuorateConfig config,
-      StateMachine stateMachine,
-      Backend backend,
-      StorageEngine storage,
-      @Nullable ObjectStorage objects,
-      Network network,
-      Clock clock,
-      EffectHost effects,
-      RoleWatch.Users roles,
-      BackupHealth backups,
-      @Nullable CommandTracer tracer) {
+      QuorateConfig config, Plugins plugins, Clock clock, Supplier<Application> application) {
     this.config = config;
-    this.stateMachine = stateMachine;
-    this.backend = backend;
-    this.storage = storage;
-    this.objects = objects;
-    this.network = network;
+    this.backend = plugins.backend();
+    this.storage = plugins.storage();
+    this.objects = plugins.objects();
+    this.network = plugins.network();
     this.clock = clock;
-    this.effects = effects;
-    this.roles = roles;
-    this.backups = backups;
-    this.tracer = tracer;
+    this.application = application;
   }
 
   /** A replica that also has effects done, see {@link NodeBuilder}. */
@@ -178,20 +161,6 @@ public final class QuorateNode implements AutoCloseable {
     return new NodeBuilder(config, stateMachine).start(disk, wires);
   }
 
-  static QuorateNode start(QuorateModule module) {
-    QuorateNode node;
-    try {
-      node =
-          Guice.createInjector(Stage.PRODUCTION, new StrictModule(), module)
-              .getInstance(QuorateNode.class);
-    } catch (CreationException e) {
-      throw new ConfigurationException(
-          e.getErrorMessages().stream().map(Message::getMessage).toList());
-    }
-    node.start();
-    return node;
-  }
-
   /**
    * Starts a replica that {@link QuorateModule} provided; once.
    *
@@ -203,17 +172,21 @@ public final class QuorateNode implements AutoCloseable {
     if (running != null) {
       throw new IllegalStateException(config.node() + " was started already");
     }
+    Application app = application.get();
+    RoleWatch.Users roles = withBackups(app.roles());
+    @Nullable CommandTracer tracer = app.tracer();
     StorageEngine.Opened opened =
         storage.open(config.dataDirectory(), config.group(), config.node(), backend.name());
     @Nullable ObjectStore store = null;
     Network.@Nullable ReplicaEnd end = null;
+    starting = new CountDownLatch(1);
     try {
       Membership members = membership(opened);
       SortedMap<NodeId, Endpoint> addresses = addresses(members);
       address = addresses.get(config.node());
       this.members = addresses;
       membership = members;
-      store = openObjects();
+      store = objects.open(config.group(), config.node());
       end =
           network.open(
               new Network.Place(
@@ -228,7 +201,7 @@ public final class QuorateNode implements AutoCloseable {
       @Nullable RoleWatch watch = roles.isEmpty() ? null : new RoleWatch(roles, observer);
       ConsensusMetrics metrics = new ConsensusMetrics(backups);
       Observer told = watch == null ? observer : watch;
-      Replica replica = Replica.start(parts(opened, store, end, host, metrics, members, told));
+      Replica replica = Replica.start(parts(app, opened, store, end, host, metrics, members, told));
       end.serve(replica.door());
       ClientOptions options =
           tracer == null ? ClientOptions.DEFAULT : ClientOptions.DEFAULT.withTracer(tracer);
@@ -246,7 +219,7 @@ public final class QuorateNode implements AutoCloseable {
               watch,
               new HashSet<>());
       if (watch != null) {
-        watch.begin(replica, new LentLog(log));
+        watch.begin(replica, LentLog.of(log));
       }
       compareMembers(members);
       if (addresses.size() > 1) {
@@ -256,6 +229,7 @@ public final class QuorateNode implements AutoCloseable {
       throw new StartException(
           "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
     } finally {
+      starting.countDown();
       if (running == null) {
         if (end != null) {
           end.close();
@@ -266,6 +240,20 @@ public final class QuorateNode implements AutoCloseable {
         opened.close();
       }
     }
+  }
+
+  /** Waits until a call of {@link #start()} that is in progress has succeeded or failed. */
+  void awaitStart() throws InterruptedException {
+    starting.await();
+  }
+
+  private RoleWatch.Users withBackups(RoleWatch.Users roles) {
+    if (config.backupSchedule().isEmpty()) {
+      return roles;
+    }
+    List<Lead.Duty> duties = new ArrayList<>(roles.duties());
+    duties.add(new BackupDuty(config.groupConfig(), config.backupSchedule().get(), backups));
+    return new RoleWatch.Users(roles.listeners(), duties);
   }
 
   private LogClient client(Replica replica, ActorHost host, ClientOptions options) {
@@ -346,21 +334,8 @@ public final class QuorateNode implements AutoCloseable {
         : members.configuration().voters();
   }
 
-  private ObjectStore openObjects() {
-    ObjectStorage present = objects;
-    if (present != null) {
-      return present.open(config.group(), config.node());
-    }
-    if (backend.needs().objects()) {
-      throw new ConfigurationException(
-          "the backend "
-              + backend.name()
-              + " keeps its log in an object store, and its plugin provides none");
-    }
-    return ObjectStore.NONE;
-  }
-
   private Replica.Parts parts(
+      Application app,
       StorageEngine.Opened opened,
       ObjectStore store,
       Network.ReplicaEnd end,
@@ -378,7 +353,7 @@ public final class QuorateNode implements AutoCloseable {
     return new Replica.Parts(
         seat,
         backend,
-        DeterminismAudit.ifAskedFor(stateMachine),
+        DeterminismAudit.ifAskedFor(app.stateMachine()),
         opened.log(),
         opened.snapshots(),
         store,
@@ -390,8 +365,8 @@ public final class QuorateNode implements AutoCloseable {
         metrics,
         observer,
         members,
-        effects,
-        tracer);
+        app.effects(),
+        app.tracer());
   }
 
   private RuntimeLimits limits() {
@@ -452,7 +427,12 @@ public final class QuorateNode implements AutoCloseable {
    * ends with this node: {@link ReplicatedLog#close} does nothing.
    */
   public ReplicatedLog log() {
-    return new LentLog(running().log());
+    return LentLog.of(runningLog());
+  }
+
+  /** Returns the log itself, or throws {@link Closed} if the replica is not running. */
+  ReplicatedLog runningLog() {
+    return running().log();
   }
 
   /**

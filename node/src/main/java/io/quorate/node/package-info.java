@@ -4,8 +4,8 @@
  * Starting a replica: configuration, wiring with Guice, life cycle.
  *
  * <p>Starting points: {@link io.quorate.node.QuorateConfig} and {@link
- * io.quorate.node.QuorateNode}; {@link io.quorate.node.QuorateModule} for users who wire with Guice
- * themselves.
+ * io.quorate.node.QuorateNode}; {@link io.quorate.node.QuorateModule} and {@link
+ * io.quorate.node.QuorateClientModule} for applications that use Guice.
  */
 @NullMarked
 package io.quorate.node;

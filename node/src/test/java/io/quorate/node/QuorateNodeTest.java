@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.inject.CreationException;
 import com.google.inject.Guice;
 import com.google.inject.Injector;
+import com.google.inject.Key;
 import com.google.inject.Module;
+import com.google.inject.Stage;
 import com.google.inject.util.Modules;
 import io.quorate.api.NodeId;
+import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
@@ -28,6 +31,7 @@ import io.quorate.node.fake.FakeStoragePlugin;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StartException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,14 +181,61 @@ class QuorateNodeTest {
   }
 
   @Test
-  void usersOfGuiceSeeTheNodeAndNothingElse() {
+  void theConstructorBindsTheNodeAndTheLog() {
     Injector injector = Guice.createInjector(new QuorateModule(config, new Nothing()));
 
     QuorateNode node = injector.getInstance(QuorateNode.class);
 
     assertThat(node).isSameAs(injector.getInstance(QuorateNode.class));
-    assertThat(injector.getExistingBinding(com.google.inject.Key.get(Backend.class))).isNull();
+    assertThat(injector.getExistingBinding(Key.get(Backend.class))).isNull();
     assertThatThrownBy(node::log).isInstanceOf(Closed.class);
+    assertThat(injector.getInstance(ReplicatedLog.class).openSession()).isCompletedExceptionally();
+  }
+
+  @Test
+  void anOwnBindingOfTheLogNeedsAnOverride() {
+    Module replica = new QuorateModule(config, new Nothing());
+    ReplicatedLog log =
+        new LentLog(() -> {
+          throw new Closed("the application's own log");
+        });
+    Module own = binder -> binder.bind(ReplicatedLog.class).toInstance(log);
+
+    assertThatThrownBy(() -> Guice.createInjector(replica, own))
+        .hasMessageContaining("remove your own binding of ReplicatedLog, or use Modules.override");
+    Module both = Modules.override(replica, new StrictModule()).with(own);
+    assertThat(Guice.createInjector(both).getInstance(ReplicatedLog.class)).isSameAs(log);
+  }
+
+  @Test
+  void theToolStageCreatesNothing() {
+    Module replica =
+        QuorateModule.builder(Path.of("missing.conf"), "n1")
+            .stateMachine(Key.get(StateMachine.class))
+            .build();
+    Module failing =
+        binder ->
+            binder
+                .bind(StateMachine.class)
+                .toProvider(() -> {
+                  throw new AssertionError("the state machine was created");
+                });
+
+    Injector injector = Guice.createInjector(Stage.TOOL, replica, failing);
+
+    assertThat(injector.getBindings()).containsKey(Key.get(ReplicatedLog.class));
+  }
+
+  @Test
+  void theBuilderRefusesMissingAndRepeatedParts() {
+    QuorateModule.Builder builder =
+        QuorateModule.builder(config).effect("mail", (payload, attempt) -> null);
+
+    assertThatThrownBy(builder::build).hasMessageContaining("has no state machine");
+    assertThatThrownBy(() -> builder.effect("mail", (payload, attempt) -> null))
+        .hasMessage("effects of type mail already have a handler");
+    assertThatThrownBy(() -> builder.stateMachine(Nothing.class).stateMachine(new Nothing()))
+        .hasMessage("the state machine is already set");
   }
 
   @Test
@@ -207,6 +258,6 @@ class QuorateNodeTest {
 
     assertThatThrownBy(() -> Guice.createInjector(new QuorateModule(without, new Nothing())))
         .isInstanceOf(CreationException.class)
-        .hasMessageContaining("No implementation for Backend was bound");
+        .hasMessageContaining("Backend is not explicitly bound");
   }
 }

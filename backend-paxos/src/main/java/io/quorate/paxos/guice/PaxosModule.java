@@ -2,24 +2,15 @@
 
 package io.quorate.paxos.guice;
 
-import com.google.inject.AbstractModule;
-import com.google.inject.Provides;
-import com.google.inject.Singleton;
-import io.quorate.core.port.Backend;
-import io.quorate.paxos.PaxosConfig;
-import io.quorate.paxos.backend.PaxosBackend;
+import io.quorate.node.BackendModule;
 
-/** Binds the backend. */
-final class PaxosModule extends AbstractModule {
-  private final PaxosConfig config;
-
-  PaxosModule(PaxosConfig config) {
-    this.config = config;
-  }
-
-  @Provides
-  @Singleton
-  Backend backend() {
-    return new PaxosBackend(config);
+/**
+ * Selects the Multi-Paxos backend for a {@link io.quorate.node.QuorateModule} in the same injector.
+ * Its settings come from the section {@code quorate.paxos} of the configuration.
+ */
+public final class PaxosModule extends BackendModule {
+  /** Creates the module for the group without a binding annotation. */
+  public PaxosModule() {
+    super(new PaxosPlugin().name());
   }
 }

@@ -44,7 +44,7 @@ public final class PaxosPlugin implements BackendPlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return new PaxosModule(read(section));
+    return new PaxosBindings(read(section));
   }
 
   static PaxosConfig read(ConfigSection section) {

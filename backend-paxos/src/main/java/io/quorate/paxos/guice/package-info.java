@@ -3,7 +3,8 @@
 /**
  * Makes the Paxos backend available under {@code quorate.backend = paxos}.
  *
- * <p>Starting point: {@link io.quorate.paxos.guice.PaxosPlugin}.
+ * <p>Starting points: {@link io.quorate.paxos.guice.PaxosPlugin}, and {@link
+ * io.quorate.paxos.guice.PaxosModule} to select it in a Guice application.
  */
 @NullMarked
 package io.quorate.paxos.guice;

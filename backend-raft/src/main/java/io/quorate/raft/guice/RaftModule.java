@@ -2,24 +2,15 @@
 
 package io.quorate.raft.guice;
 
-import com.google.inject.AbstractModule;
-import com.google.inject.Provides;
-import com.google.inject.Singleton;
-import io.quorate.core.port.Backend;
-import io.quorate.raft.RaftConfig;
-import io.quorate.raft.backend.RaftBackend;
+import io.quorate.node.BackendModule;
 
-/** Binds the backend. */
-final class RaftModule extends AbstractModule {
-  private final RaftConfig config;
-
-  RaftModule(RaftConfig config) {
-    this.config = config;
-  }
-
-  @Provides
-  @Singleton
-  Backend backend() {
-    return new RaftBackend(config);
+/**
+ * Selects the Raft backend for a {@link io.quorate.node.QuorateModule} in the same injector. Its
+ * settings come from the section {@code quorate.raft} of the configuration.
+ */
+public final class RaftModule extends BackendModule {
+  /** Creates the module for the group without a binding annotation. */
+  public RaftModule() {
+    super(new RaftPlugin().name());
   }
 }

@@ -27,7 +27,7 @@ public final class RaftPlugin implements BackendPlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return new RaftModule(read(section));
+    return new RaftBindings(read(section));
   }
 
   static RaftConfig read(ConfigSection section) {

@@ -3,7 +3,8 @@
 /**
  * Makes the Raft backend available under {@code quorate.backend = raft}.
  *
- * <p>Starting point: {@link io.quorate.raft.guice.RaftPlugin}.
+ * <p>Starting points: {@link io.quorate.raft.guice.RaftPlugin}, and {@link
+ * io.quorate.raft.guice.RaftModule} to select it in a Guice application.
  */
 @NullMarked
 package io.quorate.raft.guice;

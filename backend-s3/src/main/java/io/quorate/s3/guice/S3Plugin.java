@@ -38,7 +38,7 @@ public final class S3Plugin implements BackendPlugin {
   @Override
   public Module configure(ConfigSection section) {
     Settings settings = read(section);
-    return new S3Module(settings.config, settings.place);
+    return new S3Bindings(settings.config, settings.place);
   }
 
   @Override

@@ -3,7 +3,8 @@
 /**
  * Makes the S3 backend available under {@code quorate.backend = s3}.
  *
- * <p>Starting point: {@link io.quorate.s3.guice.S3Plugin}.
+ * <p>Starting points: {@link io.quorate.s3.guice.S3Plugin}, and {@link
+ * io.quorate.s3.guice.S3Module} to select it in a Guice application.
  */
 @NullMarked
 package io.quorate.s3.guice;

@@ -2,24 +2,15 @@
 
 package io.quorate.vsr.guice;
 
-import com.google.inject.AbstractModule;
-import com.google.inject.Provides;
-import com.google.inject.Singleton;
-import io.quorate.core.port.Backend;
-import io.quorate.vsr.VsrConfig;
-import io.quorate.vsr.backend.VsrBackend;
+import io.quorate.node.BackendModule;
 
-/** Binds the backend. */
-final class VsrModule extends AbstractModule {
-  private final VsrConfig config;
-
-  VsrModule(VsrConfig config) {
-    this.config = config;
-  }
-
-  @Provides
-  @Singleton
-  Backend backend() {
-    return new VsrBackend(config);
+/**
+ * Selects the Viewstamped Replication backend for a {@link io.quorate.node.QuorateModule} in the
+ * same injector. Its settings come from the section {@code quorate.vsr} of the configuration.
+ */
+public final class VsrModule extends BackendModule {
+  /** Creates the module for the group without a binding annotation. */
+  public VsrModule() {
+    super(new VsrPlugin().name());
   }
 }

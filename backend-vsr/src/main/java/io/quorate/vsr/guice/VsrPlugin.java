@@ -47,7 +47,7 @@ public final class VsrPlugin implements BackendPlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return new VsrModule(read(section));
+    return new VsrBindings(read(section));
   }
 
   static VsrConfig read(ConfigSection section) {

@@ -3,7 +3,8 @@
 /**
  * Makes the VSR backend available under {@code quorate.backend = vsr}.
  *
- * <p>Starting point: {@link io.quorate.vsr.guice.VsrPlugin}.
+ * <p>Starting points: {@link io.quorate.vsr.guice.VsrPlugin}, and {@link
+ * io.quorate.vsr.guice.VsrModule} to select it in a Guice application.
  */
 @NullMarked
 package io.quorate.vsr.guice;

@@ -1,0 +1,36 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.api.statemachine;
+
+import java.util.Optional;
+
+/**
+ * The three codecs of a {@link TypedStateMachine}.
+ *
+ * @param <C> commands
+ * @param <R> results of commands and queries
+ * @param <Q> queries
+ */
+public record Codecs<C, R, Q>(Codec<C> commands, Codec<R> results, Codec<Q> queries) {
+
+  /**
+   * Derives the codecs from the type arguments of a class, for clients that cannot create an
+   * instance of it.
+   *
+   * @return empty if the class overrides one of the codec methods, so that an instance is needed
+   * @throws IllegalArgumentException if one of the types has no default codec
+   */
+  public static <C, R, Q> Optional<Codecs<C, R, Q>> derive(
+      Class<? extends TypedStateMachine<C, R, Q>> machine) {
+    if (TypeArgument.COMMANDS.isOverriddenIn(machine)
+        || TypeArgument.RESULTS.isOverriddenIn(machine)
+        || TypeArgument.QUERIES.isOverriddenIn(machine)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Codecs<>(
+            TypeArgument.COMMANDS.codec(machine),
+            TypeArgument.RESULTS.codec(machine),
+            TypeArgument.QUERIES.codec(machine)));
+  }
+}

@@ -1,0 +1,77 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.AbstractModule;
+import com.google.inject.CreationException;
+import com.google.inject.Guice;
+import com.google.inject.Injector;
+import com.google.inject.Key;
+import com.google.inject.Module;
+import com.google.inject.Stage;
+import com.google.inject.spi.Message;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.StorageEngine;
+import java.util.List;
+
+/** The parts of a replica that its configuration selects. Creating them opens nothing. */
+record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
+
+  /**
+   * Creates the parts in an injector of their own, so that the bindings of plugins never conflict
+   * with those of an application or of another group.
+   *
+   * @throws ConfigurationException if a plugin does not bind what it should
+   */
+  static Plugins of(QuorateConfig config) {
+    Injector injector;
+    try {
+      injector =
+          Guice.createInjector(
+              Stage.PRODUCTION, new StrictModule(), new PluginModule(config.plugins()));
+    } catch (CreationException e) {
+      throw new ConfigurationException(
+          e.getErrorMessages().stream().map(Message::getMessage).toList());
+    }
+    Backend backend = injector.getInstance(Backend.class);
+    return new Plugins(
+        backend,
+        injector.getInstance(StorageEngine.class),
+        injector.getExistingBinding(Key.get(ObjectStorage.class)) == null
+            ? noObjects(backend)
+            : injector.getInstance(ObjectStorage.class),
+        injector.getInstance(Network.class));
+  }
+
+  private static ObjectStorage noObjects(Backend backend) {
+    return (group, node) -> {
+      if (backend.needs().objects()) {
+        throw new ConfigurationException(
+            "the backend "
+                + backend.name()
+                + " keeps its log in an object store, and its plugin provides none");
+      }
+      return ObjectStore.NONE;
+    };
+  }
+
+  private static final class PluginModule extends AbstractModule {
+    private final List<Module> plugins;
+
+    PluginModule(List<Module> plugins) {
+      this.plugins = plugins;
+    }
+
+    @Override
+    protected void configure() {
+      requireBinding(Backend.class);
+      requireBinding(StorageEngine.class);
+      requireBinding(Network.class);
+      plugins.forEach(this::install);
+    }
+  }
+}

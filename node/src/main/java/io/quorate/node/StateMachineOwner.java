@@ -1,0 +1,37 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.Binding;
+import com.google.inject.Injector;
+import com.google.inject.TypeLiteral;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.config.ConfigurationException;
+
+/**
+ * A replica and its state machine. Each {@link QuorateModule} exposes one, so that the modules of
+ * an injector can detect an instance that they would share.
+ */
+record StateMachineOwner(QuorateConfig config, StateMachine machine) {
+
+  /** Throws if another replica in this injector or in its ancestors has the same instance. */
+  @SuppressWarnings("ReferenceEquality") // equal state machines are fine, identical ones are not
+  void requireExclusive(Injector injector) {
+    for (Injector level = injector; level != null; level = level.getParent()) {
+      for (Binding<StateMachineOwner> binding :
+          level.findBindingsByType(TypeLiteral.get(StateMachineOwner.class))) {
+        StateMachineOwner other = binding.getProvider().get();
+        if (other != this && other.machine == machine) {
+          throw new ConfigurationException(
+              ("the replicas %s and %s share one instance of %s, which would corrupt the state of"
+                      + " both. Remove its singleton scope, or give each replica its own instance.")
+                  .formatted(replica(), other.replica(), machine.name()));
+        }
+      }
+    }
+  }
+
+  private String replica() {
+    return config.group() + "/" + config.node();
+  }
+}
