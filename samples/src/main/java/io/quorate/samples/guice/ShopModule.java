@@ -1,0 +1,23 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.samples.guice;
+
+import com.google.inject.AbstractModule;
+import java.io.PrintStream;
+
+/** The application's own bindings. Its payment gateway only prints the requests. */
+final class ShopModule extends AbstractModule {
+  private final PrintStream out;
+
+  ShopModule(PrintStream out) {
+    this.out = out;
+  }
+
+  @Override
+  protected void configure() {
+    bind(Checkout.class);
+    bind(Prices.class).toInstance(item -> item.equals("pear") ? 120 : 100);
+    bind(PaymentGateway.class)
+        .toInstance((key, customer, cents) -> out.println("charged " + customer + " " + cents));
+  }
+}
