@@ -227,8 +227,8 @@ public final class QuorateModule extends PrivateModule {
   /**
    * Builds a {@link QuorateModule}. Not thread-safe.
    *
-   * <p>The injector creates each class or key once for this module, unless its scope says
-   * otherwise. The classes need no explicit binding.
+   * <p>The module gets one object from the injector for each class or key that it is given. The
+   * classes need no explicit binding.
    */
   public static final class Builder {
     private final Function<@Nullable String, QuorateConfig> configReader;
