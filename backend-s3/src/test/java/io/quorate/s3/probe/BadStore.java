@@ -5,7 +5,7 @@ package io.quorate.s3.probe;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.sim.contract.MemoryObjectStore;
+import io.quorate.sim.memory.MemoryObjectStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

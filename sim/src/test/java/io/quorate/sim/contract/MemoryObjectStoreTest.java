@@ -2,9 +2,11 @@
 
 package io.quorate.sim.contract;
 
+import io.quorate.sim.memory.MemoryObjectStore;
+
 final class MemoryObjectStoreTest implements ObjectStoreContract {
   @Override
   public ObjectBucket bucket() {
-    return new MemoryObjectStore.Bucket();
+    return new MemoryObjectStore.Bucket()::open;
   }
 }

@@ -2,9 +2,31 @@
 
 package io.quorate.sim.contract;
 
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.sim.memory.MemorySnapshotStore;
+import java.util.Optional;
+
 final class MemorySnapshotStoreTest implements SnapshotStoreContract {
   @Override
   public SnapshotDisk snapshotDisk() {
-    return new MemorySnapshotStore.Disk();
+    return new Adapter(new MemorySnapshotStore.Disk());
+  }
+
+  private record Adapter(MemorySnapshotStore.Disk disk) implements SnapshotDisk {
+    @Override
+    public SnapshotStore open() {
+      return disk.open();
+    }
+
+    @Override
+    public Optional<SnapshotDisk> crashCopy() {
+      return Optional.of(new Adapter(disk.copy()));
+    }
+
+    @Override
+    public boolean corrupt(SnapshotRef snapshot, long offset) {
+      return disk.corrupt(snapshot, offset);
+    }
   }
 }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.sim.check.Linearizability;
 import io.quorate.sim.check.Model;
 import io.quorate.sim.contract.LogFixture;
-import io.quorate.sim.contract.MemoryLogStore;
+import io.quorate.sim.memory.MemoryLogStore;
 import io.quorate.sim.mutant.SourceMutant.Sighting;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -28,8 +28,7 @@ final class SourceMutantTest {
       runs++;
       LogFixture log = LogFixture.empty();
       log.random(1, 3, 10);
-      try (MemoryLogStore.Disk disk = new MemoryLogStore.Disk();
-          var store = disk.open()) {
+      try (var store = new MemoryLogStore.Disk().open()) {
         store.write(List.of(log.append(log.entries(2, 3))));
         return "accepted in run " + runs;
       } catch (RuntimeException refused) {
@@ -70,7 +69,7 @@ final class SourceMutantTest {
   void aReplacementTakesEffectOnlyInTheMutant() {
     SourceMutant mutant =
         SourceMutant.named("no link check")
-            .replace("sim", MemoryLogStore.class, CHECK, "if (false &&");
+            .replace("testkit", MemoryLogStore.class, CHECK, "if (false &&");
 
     assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
     // Each run has classes of its own.
@@ -89,7 +88,7 @@ final class SourceMutantTest {
   void aTestThatFailsOnTheMutantTellsWhy() {
     SourceMutant mutant =
         SourceMutant.named("no link check")
-            .replace("sim", MemoryLogStore.class, CHECK, "if (false &&");
+            .replace("testkit", MemoryLogStore.class, CHECK, "if (false &&");
 
     assertThat(mutant.tell(Story.class, "writeWithGap")).contains("what became of it");
     assertThat(SourceMutant.named("nothing").tell(Story.class, "writeWithGap")).isNull();
@@ -99,8 +98,8 @@ final class SourceMutantTest {
   void severalReplacementsMayTouchOneClass() {
     SourceMutant mutant =
         SourceMutant.named("two")
-            .replace("sim", MemoryLogStore.class, CHECK, "if (false &&")
-            .replace("sim", MemoryLogStore.class, "return bytes;", "return bytes + 1;");
+            .replace("testkit", MemoryLogStore.class, CHECK, "if (false &&")
+            .replace("testkit", MemoryLogStore.class, "return bytes;", "return bytes + 1;");
 
     assertThat(mutant.sources()).hasSize(1);
     assertThat(mutant.sources().get(MemoryLogStore.class.getName()))
@@ -112,17 +111,20 @@ final class SourceMutantTest {
   void nestedClassesAreReplacedToo() {
     SourceMutant mutant =
         SourceMutant.named("disk forgets")
-            .replace("sim", MemoryLogStore.class, "frames.lastKey();\n    }", "5;\n    }");
+            .replace("testkit", MemoryLogStore.class, "frames.lastKey();\n    }", "5;\n    }");
     assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isNull();
     SourceMutant wrong =
         SourceMutant.named("disk begins at one")
             .replace(
-                "sim",
+                "testkit",
                 MemoryLogStore.class,
                 "return frames.isEmpty() ? base.slot() :",
                 "return frames.isEmpty() ? 1 :")
             .replace(
-                "sim", MemoryLogStore.class, CHECK, "if (entry.slot() != disk.lastSlot() + 1 && ");
+                "testkit",
+                MemoryLogStore.class,
+                CHECK,
+                "if (entry.slot() != disk.lastSlot() + 1 && ");
     assertThat(wrong.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
   }
 
@@ -148,7 +150,8 @@ final class SourceMutantTest {
   @Test
   void sourceThatDoesNotCompileFailsTheTest() {
     SourceMutant mutant =
-        SourceMutant.named("nonsense").replace("sim", MemoryLogStore.class, CHECK, "if nonsense");
+        SourceMutant.named("nonsense")
+            .replace("testkit", MemoryLogStore.class, CHECK, "if nonsense");
     assertThatThrownBy(() -> mutant.hunt(WriteWithGap.class, 5, 1))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("does not compile");

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.sim.contract;
+package io.quorate.sim.memory;
 
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CorruptEntry;
@@ -18,7 +18,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ public final class MemoryLogStore implements LogStore {
   }
 
   /** The map, which outlives the stores opened on it. Safe for several threads. */
-  public static final class Disk implements LogDisk {
+  public static final class Disk {
     private final TreeMap<Long, byte[]> frames = new TreeMap<>();
     private final TreeMap<Long, byte[]> headers = new TreeMap<>();
     private LogBase base = LogBase.EMPTY;
@@ -43,13 +42,13 @@ public final class MemoryLogStore implements LogStore {
     private long hardStateSum;
     private long committed;
 
-    @Override
+    /** Opens a store on this disk. */
     public LogStore open() {
       return new MemoryLogStore(this);
     }
 
-    @Override
-    public synchronized Optional<LogDisk> crashCopy() {
+    /** Returns an independent copy of this disk. */
+    public synchronized Disk copy() {
       Disk copy = new Disk();
       copy.frames.putAll(frames);
       copy.headers.putAll(headers);
@@ -57,10 +56,10 @@ public final class MemoryLogStore implements LogStore {
       copy.hardState = hardState;
       copy.hardStateSum = hardStateSum;
       copy.committed = committed;
-      return Optional.of(copy);
+      return copy;
     }
 
-    @Override
+    /** Flips a bit in the entry at a slot; returns true. */
     public synchronized boolean corrupt(long slot, int offset) {
       byte[] frame = frames.get(slot);
       if (frame == null) {
@@ -73,7 +72,7 @@ public final class MemoryLogStore implements LogStore {
       return true;
     }
 
-    @Override
+    /** Damages the copy of an entry's header; returns false if there is none. */
     public synchronized boolean corruptHeader(long slot) {
       headers.computeIfPresent(
           slot,
@@ -85,7 +84,7 @@ public final class MemoryLogStore implements LogStore {
       return headers.containsKey(slot);
     }
 
-    @Override
+    /** Overwrites the entry at a slot with another one; returns false if that is missing. */
     public synchronized boolean misdirect(long slot, long other) {
       byte[] frame = frames.get(other);
       if (frame == null) {
@@ -95,7 +94,7 @@ public final class MemoryLogStore implements LogStore {
       return true;
     }
 
-    @Override
+    /** Flips a bit in the hard state; returns true. */
     public synchronized boolean corruptHardState() {
       if (hardState == null) {
         throw new IllegalStateException("no hard state");
@@ -104,9 +103,6 @@ public final class MemoryLogStore implements LogStore {
       hardState[0] ^= 0x10;
       return true;
     }
-
-    @Override
-    public void close() {}
 
     private long lastSlot() {
       return frames.isEmpty() ? base.slot() : frames.lastKey();

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.sim.contract;
+package io.quorate.sim.memory;
 
 import io.quorate.core.port.ObjectCounters;
 import io.quorate.core.port.ObjectStore;
@@ -23,10 +23,10 @@ public final class MemoryObjectStore implements ObjectStore {
   private static final int PAGE_KEYS = 1000;
 
   /** The objects, shared by the stores that are opened on them. */
-  public static final class Bucket implements ObjectBucket {
+  public static final class Bucket {
     private final TreeMap<String, Stored> objects = new TreeMap<>();
 
-    @Override
+    /** Opens a store on this bucket; several may be open at once. */
     public MemoryObjectStore open() {
       return new MemoryObjectStore(this);
     }

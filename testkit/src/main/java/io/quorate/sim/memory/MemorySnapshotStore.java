@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.sim.contract;
+package io.quorate.sim.memory;
 
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -30,24 +30,24 @@ public final class MemorySnapshotStore implements SnapshotStore {
   }
 
   /** The map, which outlives the stores opened on it. Safe for several threads. */
-  public static final class Disk implements SnapshotDisk {
+  public static final class Disk {
     private final Map<SnapshotRef, byte[]> complete = new LinkedHashMap<>();
     private final Map<String, byte[]> partial = new LinkedHashMap<>();
 
-    @Override
+    /** Opens a store on this disk. */
     public SnapshotStore open() {
       return new MemorySnapshotStore(this);
     }
 
-    @Override
-    public synchronized Optional<SnapshotDisk> crashCopy() {
+    /** Returns an independent copy of this disk. */
+    public synchronized Disk copy() {
       Disk copy = new Disk();
       copy.complete.putAll(complete);
       copy.partial.putAll(partial);
-      return Optional.of(copy);
+      return copy;
     }
 
-    @Override
+    /** Flips a bit in a complete snapshot; returns true. */
     public synchronized boolean corrupt(SnapshotRef snapshot, long offset) {
       byte[] bytes = complete.get(snapshot);
       if (bytes == null) {
@@ -58,9 +58,6 @@ public final class MemorySnapshotStore implements SnapshotStore {
       complete.put(snapshot, damaged);
       return true;
     }
-
-    @Override
-    public void close() {}
   }
 
   @Override
