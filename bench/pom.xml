@@ -33,18 +33,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-sim</artifactId>
-      <exclusions>
-        <!-- Only its stores in memory are used here, and the command comes without test libraries. -->
-        <exclusion>
-          <groupId>org.junit.jupiter</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.assertj</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>quorate-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -77,6 +66,10 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-samples</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.inject</groupId>
+      <artifactId>guice</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -279,6 +272,29 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>banned</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>quorate-bench runs from the distribution, which does not contain the test suites of quorate-sim.</message>
+                  <excludes>
+                    <exclude>io.quorate:quorate-sim</exclude>
+                  </excludes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The libraries of others with what they need: for SOFAJRaft the versions of its own pom, but for
            RocksDB and the logging façade, which it shares with us (see PeerLoader). -->
       <plugin>

@@ -16,7 +16,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: ./quorate bench -rf json -rff jmh.json
+      - run: ./quorate bench --all -rf json -rff jmh.json
       - uses: actions/upload-artifact@v4
         with:
           name: jmh-${{ github.sha }}

@@ -7,17 +7,47 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
-/** Runs the microbenchmarks. Takes the options of JMH as they are, {@code -h} among them. */
+/** Runs the JMH benchmarks. Passes all other arguments to JMH, including {@code -h}. */
 @Command(
     name = "bench",
-    description = "Runs microbenchmarks; takes the options of JMH (-h shows them, -l lists).")
+    customSynopsis = "quorate bench [--all | FILTER...] [JMH options]",
+    description = {
+      "Compares the backends with JMH benchmarks.",
+      "Without a filter it runs the shared suite, which takes about three minutes. A filter is a"
+          + " regular expression for benchmark names."
+    },
+    footer = {
+      "",
+      "Common JMH options (-h shows all):",
+      "  -l, -lp              List the benchmarks; -lp adds their parameters.",
+      "  -p NAME=A,B          Set a parameter: -p backend=raft,vsr -p variant=grpc",
+      "  -wi N, -w TIME       Number and length of the warm-up iterations.",
+      "  -i N, -r TIME        Number and length of the measured iterations.",
+      "  -f N                 Run each benchmark in N new JVMs.",
+      "  -rff FILE            Save the results as JSON.",
+      "  -prof NAME           Add a profiler; -lprof lists them.",
+      "",
+      "To add a third-party backend, put its jar in QUORATE_CLASSPATH.",
+      "Quick check: quorate bench -wi 0 -i 1 -r 100ms"
+    })
 final class BenchCommand implements Callable<Integer> {
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  private boolean help;
+
+  @Option(names = "--all", description = "Run all benchmarks; takes about 20 minutes.")
+  private boolean all;
+
   @Unmatched private List<String> arguments = new ArrayList<>();
 
   @Override
   public Integer call() {
-    return Benchmarks.run(arguments.toArray(String[]::new));
+    List<String> passed = new ArrayList<>(arguments);
+    if (all) {
+      passed.add("--all");
+    }
+    return Benchmarks.run(passed.toArray(String[]::new));
   }
 }

@@ -377,6 +377,38 @@ final class LauncherTest {
   }
 
   @Test
+  void extraClassPathFollowsTheDistribution() throws IOException {
+    onPath(jdk("path", "25"));
+    Path jar = Files.createFile(folder.resolve("my backend.jar"));
+    environment.put("QUORATE_CLASSPATH", jar + "::home/*");
+
+    assertThat(quorate("bench").out())
+        .containsSequence("-cp", distribution() + "/lib/*:" + jar + ":home/*");
+    // A class archive that was written with this class path would be useless without it.
+    assertThat(quorate("compare").out()).noneMatch(flag -> flag.contains("ArchiveClassesAtExit"));
+  }
+
+  @Test
+  void missingClassPathEntryIsRejected() throws IOException {
+    onPath(jdk("path", "25"));
+    environment.put("QUORATE_CLASSPATH", "missing.jar");
+
+    Run run = quorate("bench");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err())
+        .containsExactly("quorate: missing.jar does not exist. Correct it in QUORATE_CLASSPATH.");
+  }
+
+  @Test
+  void helpCommandBecomesTheHelpOption() throws IOException {
+    onPath(jdk("path", "25"));
+
+    assertThat(quorate("help", "bench").arguments()).containsExactly("bench", "--help");
+    assertThat(quorate("help").arguments()).containsExactly("--help");
+  }
+
+  @Test
   void anUnpackedArchiveNeedsNeitherSourcesNorACompiler() throws IOException {
     Path lib = Files.createDirectories(folder.resolve("opt/quorate/lib"));
     Path script = Files.copy(tree.resolve("quorate"), lib.resolveSibling("quorate"));

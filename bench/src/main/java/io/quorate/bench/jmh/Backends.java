@@ -4,111 +4,76 @@ package io.quorate.bench.jmh;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.bench.guice.BackendPlugins;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Seat;
-import io.quorate.paxos.PaxosConfig;
-import io.quorate.paxos.backend.PaxosBackend;
-import io.quorate.raft.RaftConfig;
-import io.quorate.raft.backend.RaftBackend;
-import io.quorate.s3.S3Config;
-import io.quorate.s3.backend.S3Backend;
-import io.quorate.vsr.VsrConfig;
-import io.quorate.vsr.backend.VsrBackend;
-import java.time.Duration;
+import io.quorate.node.config.ConfigurationException;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
-/** The protocols that benchmarks can choose from, configured for short runs on busy machines. */
+/** The group and the backend settings that all benchmarks use. */
 final class Backends {
-  /** The group of all benchmarks. */
   static final GroupId GROUP = GroupId.of("bench");
-
-  /** Its members. */
   static final List<NodeId> MEMBERS = List.of(NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"));
+  static final String BUCKET = "bench";
+
+  /** Where the S3 backend stores its log. Benchmarks never use a store that they did not start. */
+  private static final Map<String, String> STORE =
+      Map.of(
+          "quorate.s3.store", "bucket",
+          "quorate.s3.bucket", BUCKET,
+          "quorate.s3.region", "us-east-1",
+          "quorate.s3.endpoint", "http://127.0.0.1:1", // GrpcGroup sets the real port.
+          "quorate.s3.credentials", "none");
 
   private Backends() {}
 
-  /** The backend of this name; throws {@link IllegalArgumentException} if there is none. */
+  /** Creates a backend with the settings of the shared suite. */
   static Backend named(String name) {
-    return switch (name) {
-      case "raft" -> new RaftBackend(raft());
-      case "vsr" -> new VsrBackend(vsr());
-      case "paxos" -> new PaxosBackend(paxos());
-      case "s3" -> new S3Backend(s3());
-      default -> throw new IllegalArgumentException("no benchmark knows backend " + name);
-    };
+    return BackendPlugins.create(name, settings(name));
   }
 
-  /** Raft's defaults, but for patience with a busy machine and a short log: all is in memory. */
-  static RaftConfig raft() {
-    RaftConfig defaults = RaftConfig.defaults();
-    RaftConfig.Pipeline pipeline = defaults.pipeline();
-    return defaults
-        .with(
-            new RaftConfig.Timing(
-                Duration.ofMillis(500),
-                Duration.ofMillis(1000),
-                Duration.ofMillis(50),
-                Duration.ofSeconds(10)))
-        .with(
-            new RaftConfig.Pipeline(
-                pipeline.appendBytesMax(),
-                pipeline.appendsInFlightMax(),
-                pipeline.appendBytesInFlightMax(),
-                pipeline.batchesInFlightMax(),
-                pipeline.uncommittedBytesMax(),
-                4L << 20))
-        .with(new RaftConfig.Snapshots(1 << 20, 4L << 20, 1024));
+  /** Creates a backend that does not delay a batch to fill it, to measure processing cost alone. */
+  static Backend withoutLinger(String name) {
+    Map<String, String> settings = settings(name);
+    settings.putIfAbsent("quorate.s3.linger", "0 ms");
+    return BackendPlugins.create(name, settings);
   }
 
-  /** VSR's defaults, with the same patience and window as Raft's. */
-  static VsrConfig vsr() {
-    VsrConfig defaults = VsrConfig.defaults();
-    VsrConfig.Pipeline pipeline = defaults.pipeline();
-    return defaults
-        .with(
-            new VsrConfig.Timing(
-                Duration.ofMillis(1000), Duration.ofMillis(50), Duration.ofSeconds(10)))
-        .with(
-            new VsrConfig.Pipeline(
-                pipeline.prepareBytesMax(),
-                pipeline.aheadBytesMax(),
-                pipeline.batchesInFlightMax(),
-                pipeline.uncommittedBytesMax(),
-                4L << 20));
-  }
-
-  /** The defaults of Paxos, with the same patience as Raft's. */
-  static PaxosConfig paxos() {
-    return PaxosConfig.defaults()
-        .with(
-            new PaxosConfig.Timing(
-                Duration.ofMillis(500),
-                Duration.ofMillis(1000),
-                PaxosConfig.Timing.patienceMax(Duration.ofMillis(1000)),
-                Duration.ofMillis(50),
-                Duration.ofSeconds(10)));
+  /** Returns a new, modifiable map of the settings that differ from the defaults. */
+  static Map<String, String> settings(String name) {
+    Map<String, String> settings = new TreeMap<>(STORE);
+    // The default of 20 PUTs per second limits the bill. A benchmark would measure only that limit.
+    settings.put("quorate.s3.max-puts-per-second", "0");
+    settings.putAll(overrides(name));
+    return settings;
   }
 
   /**
-   * The defaults of the S3 backend, but for waiting on purpose: a store in memory costs nothing.
+   * Returns the user's settings for a backend: the system properties {@code quorate.<name>.*}.
+   *
+   * @throws ConfigurationException if one of them selects another object store
    */
-  static S3Config s3() {
-    S3Config defaults = S3Config.defaults();
-    S3Config.Append append = defaults.append();
-    return defaults.with(
-        new S3Config.Append(
-            append.putsInFlightMax(),
-            append.putBytesInFlightMax(),
-            append.batchBytesMax(),
-            append.batchCommandsMax(),
-            Duration.ZERO,
-            append.lingerMax(),
-            0,
-            append.putBurst()));
+  static SortedMap<String, String> overrides(String name) {
+    SortedMap<String, String> overrides = new TreeMap<>();
+    for (String key : System.getProperties().stringPropertyNames()) {
+      if (key.startsWith("quorate." + name + ".")) {
+        if (STORE.containsKey(key)) {
+          throw new ConfigurationException(
+              key
+                  + " cannot be set, because benchmarks use their own object store. To measure"
+                  + " another store, use 'quorate compare'.");
+        }
+        overrides.put(key, System.getProperty(key, ""));
+      }
+    }
+    return overrides;
   }
 
-  /** The seat of one member. */
+  /** Returns the identity of one member. */
   static Seat seat(NodeId self) {
     return new Seat(GROUP, self, MEMBERS, new SplittableRandom(MEMBERS.indexOf(self)));
   }

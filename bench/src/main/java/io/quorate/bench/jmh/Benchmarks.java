@@ -2,24 +2,26 @@
 
 package io.quorate.bench.jmh;
 
+import io.quorate.node.config.ConfigurationException;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
-import org.openjdk.jmh.profile.GCProfiler;
-import org.openjdk.jmh.results.format.ResultFormatType;
-import org.openjdk.jmh.runner.NoBenchmarksException;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.PatternSyntaxException;
+import org.openjdk.jmh.profile.ProfilerException;
+import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
+import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs the benchmarks of this package: {@code quorate bench [filter] [options of JMH]}. What is not
- * said is quick: one fork, three warm-up and five measured iterations of a second each, with
- * allocation profiled. {@code -rff file} writes JSON.
+ * Runs the benchmarks of this package: {@code quorate bench [--all | filter] [JMH options]}.
+ * Without a filter it runs {@link SharedBenchmark}. See {@code docs/benchmarks.md}.
  */
 public final class Benchmarks {
   private static final int OK = 0;
@@ -28,86 +30,120 @@ public final class Benchmarks {
 
   private Benchmarks() {}
 
-  /** Runs what the arguments ask for and returns the exit status: 0, 1 (failed) or 2 (usage). */
+  /** Runs the selected benchmarks and returns the exit status: 0, 1 (failed) or 2 (usage). */
   public static int run(String[] args) {
-    try {
-      CommandLineOptions asked = new CommandLineOptions(args);
-      if (asked.shouldHelp()) {
-        asked.showHelp();
-        return OK;
-      }
-      return run(asked);
-    } catch (CommandLineOptionException e) {
-      System.err.println("quorate bench: " + e.getMessage() + " (-h shows the options)");
-      return USAGE;
-    } catch (NoBenchmarksException e) {
-      System.err.println("quorate bench: no benchmark matches the filter (-l lists them)");
-      return USAGE;
-    } catch (RunnerException | IOException e) {
-      System.err.println("quorate bench: " + e.getMessage());
-      return FAILED;
-    }
+    return run(args, System.out, System.err);
   }
 
-  /** As {@link #run}, as a process. */
+  /** Runs the selected benchmarks and exits. */
   public static void main(String[] args) {
     System.exit(run(args));
   }
 
-  private static int run(CommandLineOptions asked) throws RunnerException {
-    Runner runner = new Runner(withDefaults(asked));
-    if (asked.shouldList()) {
-      runner.list();
-    } else if (asked.shouldListWithParams()) {
-      runner.listWithParams(asked);
-    } else if (asked.shouldListProfilers()) {
-      asked.listProfilers();
-    } else if (asked.shouldListResultFormats()) {
-      asked.listResultFormats();
-    } else {
-      runner.run();
+  static int run(String[] args, PrintStream out, PrintStream err) {
+    try {
+      Selection selection = new Selection(args);
+      CommandLineOptions given = selection.given();
+      if (given.shouldHelp()) {
+        given.showHelp();
+      } else if (given.shouldListProfilers()) {
+        given.listProfilers();
+      } else if (given.shouldListResultFormats()) {
+        given.listResultFormats();
+      } else if (given.shouldList()) {
+        new Runner(given, RunMonitor.full(out, VerboseMode.NORMAL)).list();
+      } else if (given.shouldListWithParams()) {
+        new Runner(given, RunMonitor.full(out, VerboseMode.NORMAL)).listWithParams(given);
+      } else if (given.getOutput().hasValue()) {
+        try (PrintStream log = new PrintStream(given.getOutput().get(), StandardCharsets.UTF_8)) {
+          measure(selection, log, out);
+        }
+      } else {
+        measure(selection, out, out);
+      }
+      return OK;
+    } catch (CommandLineOptionException e) {
+      err.println("quorate bench: " + e.getMessage() + " (see --help)");
+      return USAGE;
+    } catch (ConfigurationException e) {
+      e.problems().forEach(problem -> err.println("quorate bench: " + problem));
+      return USAGE;
+    } catch (PatternSyntaxException e) {
+      err.println(
+          "quorate bench: '"
+              + e.getPattern()
+              + "' is not a regular expression: "
+              + e.getDescription());
+      return USAGE;
+    } catch (RunnerException | IOException e) {
+      String cause =
+          e.getCause() instanceof ProfilerException wrong ? " " + wrong.getMessage() + " (-lprof lists the profilers)" : "";
+      err.println("quorate bench: " + e.getMessage() + cause);
+      return FAILED;
     }
-    return OK;
   }
 
-  private static Options withDefaults(CommandLineOptions asked) {
-    OptionsBuilder options = new OptionsBuilder();
-    options.parent(asked);
-    options.jvmArgsPrepend(quietFlags(asked).toArray(String[]::new));
-    if (!asked.getForkCount().hasValue()) {
-      options.forks(1);
+  private static void measure(Selection selection, PrintStream log, PrintStream out)
+      throws RunnerException {
+    Thread shutdownHook = new Thread(Benchmarks::stopForks, "bench-stop-forks");
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
+    try {
+      RunMonitor warmUp = monitor(selection, log, "Warm-up");
+      for (Options options : selection.warmUpRuns()) {
+        Collection<RunResult> unused = execute(options, warmUp);
+      }
+      RunMonitor monitor = monitor(selection, log, "Result");
+      Collection<RunResult> results = execute(selection.options(), monitor);
+      List<String> table = ResultTable.lines(selection.backends(), results);
+      if (!table.isEmpty()) {
+        out.println();
+        table.forEach(out::println);
+      }
+      requireSuccess(monitor);
+      if (results.isEmpty()) {
+        throw new RunnerException("there are no results; -i must be at least 1");
+      }
+    } finally {
+      try {
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        // Only forks leave directories that no shutdown hook of this JVM deletes.
+        if (!selection.runsSharedSuiteInThisJvm()) {
+          TempDirectories.deleteAll();
+        }
+      } catch (IllegalStateException e) {
+        // The JVM is shutting down, and the hooks clean up.
+      }
     }
-    if (!asked.getWarmupIterations().hasValue()) {
-      options.warmupIterations(3);
-    }
-    if (!asked.getWarmupTime().hasValue()) {
-      options.warmupTime(TimeValue.seconds(1));
-    }
-    if (!asked.getMeasurementIterations().hasValue()) {
-      options.measurementIterations(5);
-    }
-    if (!asked.getMeasurementTime().hasValue()) {
-      options.measurementTime(TimeValue.seconds(1));
-    }
-    if (asked.getProfilers().isEmpty()) {
-      options.addProfiler(GCProfiler.class);
-    }
-    if (asked.getResult().hasValue() && !asked.getResultFormat().hasValue()) {
-      options.resultFormat(ResultFormatType.JSON);
-    }
-    return options.build();
   }
 
-  /** Libraries use native code and Unsafe; without these flags each fork would warn about it. */
-  private static List<String> quietFlags(CommandLineOptions asked) {
-    List<String> flags = new ArrayList<>();
-    for (String given : asked.getJvmArgsPrepend().orElse(List.of())) {
-      flags.add(given);
+  private static RunMonitor monitor(Selection selection, PrintStream log, String phase) {
+    return selection.isCompact()
+        ? RunMonitor.compact(log, phase)
+        : RunMonitor.full(log, selection.given().verbosity().orElse(VerboseMode.NORMAL));
+  }
+
+  private static Collection<RunResult> execute(Options options, RunMonitor monitor)
+      throws RunnerException {
+    try {
+      return new Runner(options, monitor).run();
+    } catch (RunnerException | RuntimeException e) {
+      // JMH's exception does not name the benchmark, so prefer the monitor's.
+      requireSuccess(monitor);
+      throw e;
     }
-    flags.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24 && !asked.getJvm().hasValue()) {
-      flags.add("--sun-misc-unsafe-memory-access=allow");
+  }
+
+  private static void requireSuccess(RunMonitor monitor) throws RunnerException {
+    if (!monitor.failures().isEmpty()) {
+      throw new RunnerException("failed: " + String.join("; ", monitor.failures()));
     }
-    return flags;
+  }
+
+  /** Stops the current fork, which deletes its data when it exits. JMH would leave it running. */
+  private static void stopForks() {
+    for (ProcessHandle fork : ProcessHandle.current().children().toList()) {
+      fork.destroy();
+      fork.onExit().completeOnTimeout(fork, 10, TimeUnit.SECONDS).join().destroyForcibly();
+    }
   }
 }

@@ -20,7 +20,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
-import io.quorate.sim.contract.MemoryObjectStore;
+import io.quorate.sim.memory.MemoryObjectStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,15 +3,20 @@
 package io.quorate.bench.jmh;
 
 import io.quorate.core.port.Backend;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does a protocol cost by itself: one batch through the cores of three replicas, from the
@@ -26,9 +31,12 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
+@Fork(1)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 5, time = 1)
 public class CoreRoundBenchmark {
-  /** Which protocol. */
-  @Param({"raft", "vsr", "paxos", "s3"})
+  /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
+  @Param("raft")
   public String backend = "raft";
 
   /** Commands in the batch. */
@@ -36,12 +44,12 @@ public class CoreRoundBenchmark {
   public int batch = 1;
 
   private FixedProposal proposal = FixedProposal.of(1);
-  private CoreGroup group = new CoreGroup(Backends.named("raft"));
+  private @Nullable CoreGroup group;
 
   /** Elects a leader. */
   @Setup
   public void elect() {
-    Backend chosen = Backends.named(backend);
+    Backend chosen = Backends.withoutLinger(backend);
     proposal = FixedProposal.of(batch);
     group = new CoreGroup(chosen);
   }
@@ -49,6 +57,6 @@ public class CoreRoundBenchmark {
   /** One batch from proposal to commit. */
   @Benchmark
   public long round() {
-    return group.commit(proposal);
+    return Objects.requireNonNull(group).commit(proposal);
   }
 }

@@ -22,9 +22,9 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.sim.contract.MemoryLogStore;
-import io.quorate.sim.contract.MemoryObjectStore;
-import io.quorate.sim.contract.MemorySnapshotStore;
+import io.quorate.sim.memory.MemoryLogStore;
+import io.quorate.sim.memory.MemoryObjectStore;
+import io.quorate.sim.memory.MemorySnapshotStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ import java.util.concurrent.Executor;
  * disks and the object store are memory. What they keep is bounded by a snapshot every 16 MiB of
  * log.
  */
-final class LocalGroup implements AutoCloseable {
+final class LocalGroup implements RunningGroup {
   private final Map<NodeId, Replica> replicas = new LinkedHashMap<>();
   private final List<ConsensusMetrics> metrics = new ArrayList<>();
   private final LogClient client;
@@ -68,7 +68,7 @@ final class LocalGroup implements AutoCloseable {
                   network.of(self),
                   clock,
                   host,
-                  limits(),
+                  limits(backend.needs()),
                   SessionLimits.DEFAULT,
                   counts,
                   new Unobserved())));
@@ -82,13 +82,13 @@ final class LocalGroup implements AutoCloseable {
             new SplittableRandom(5));
   }
 
-  private static RuntimeLimits limits() {
+  private static RuntimeLimits limits(Backend.Needs needs) {
     RuntimeLimits usual = RuntimeLimits.DEFAULT;
     return new RuntimeLimits(
         usual.commandBytesMax(),
         usual.inFlightBytesMax(),
-        usual.batchBytesMax(),
-        usual.batchCommandsMax(),
+        needs.batchBytesMax() > 0 ? needs.batchBytesMax() : usual.batchBytesMax(),
+        needs.batchCommandsMax() > 0 ? needs.batchCommandsMax() : usual.batchCommandsMax(),
         usual.readsWaitingMax(),
         usual.readTimeout(),
         usual.inboxMessagesMax(),
@@ -99,8 +99,8 @@ final class LocalGroup implements AutoCloseable {
         usual.sessionsMax());
   }
 
-  /** The client. */
-  ReplicatedLog client() {
+  @Override
+  public ReplicatedLog client() {
     return client;
   }
 

@@ -7,22 +7,25 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
+import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.raft.message.RaftMessage.Append;
 import io.quorate.raft.message.RaftMessage.AppendOk;
-import io.quorate.raft.protocol.RaftReplica;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does a batch cost the loop thread of a Raft leader, and that of a follower?
@@ -35,6 +38,9 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Fork(1)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 5, time = 1)
 public class RaftStepBenchmark {
   private static final long CHAIN_BYTES_MAX = 32L << 20;
   private static final int CHAIN_ENTRIES_MAX = 4096;
@@ -44,9 +50,10 @@ public class RaftStepBenchmark {
   @Param({"1", "64", "1024"})
   public int batch = 1;
 
+  private final Backend raft = Backends.named("raft");
   private final QuietEffects effects = new QuietEffects();
   private FixedProposal proposal = FixedProposal.of(1);
-  private CoreGroup group = new CoreGroup(Backends.named("raft"));
+  private CoreGroup group = new CoreGroup(raft);
   private List<NodeId> followers = List.of();
   private Now now = new Now(0, 0);
   private Entry[] chain = {};
@@ -57,7 +64,7 @@ public class RaftStepBenchmark {
   @Setup
   public void elect() {
     proposal = FixedProposal.of(batch);
-    group = new CoreGroup(Backends.named("raft"));
+    group = new CoreGroup(raft);
     followers = group.followers();
     now = group.now();
     long entries = CHAIN_BYTES_MAX / ((long) batch * Commands.RECORD_BYTES);
@@ -109,7 +116,7 @@ public class RaftStepBenchmark {
   }
 
   private ReplicaCore newFollower() {
-    ReplicaCore core = new RaftReplica(Backends.seat(Backends.MEMBERS.get(1)), Backends.raft());
+    ReplicaCore core = raft.core(Backends.seat(Backends.MEMBERS.get(1)));
     core.restore(DurableState.empty(), now, effects);
     return core;
   }

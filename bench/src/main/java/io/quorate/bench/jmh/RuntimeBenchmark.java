@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
@@ -25,6 +27,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * How many commands a second can the runtime carry when network and disk cost nothing: the bound
@@ -47,11 +50,14 @@ import org.openjdk.jmh.annotations.TearDown;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
+@Fork(1)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 5, time = 1)
 public class RuntimeBenchmark {
   private static final long PATIENCE_SECONDS = 20;
 
-  /** Which protocol. */
-  @Param({"raft", "vsr", "paxos", "s3"})
+  /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
+  @Param("raft")
   public String backend = "raft";
 
   /** Commands between call and answer, at most 1,024: the window of one session. */
@@ -118,7 +124,7 @@ public class RuntimeBenchmark {
   /** Starts the group and waits until it has a leader and a session. */
   @Setup
   public void start() throws InterruptedException, ExecutionException, TimeoutException {
-    LocalGroup started = new LocalGroup(Backends.named(backend), executor());
+    LocalGroup started = new LocalGroup(Backends.withoutLinger(backend), executor());
     group = started;
     session = started.client().openSession().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     permits = new Semaphore(outstanding);

@@ -4,23 +4,31 @@ package io.quorate.bench.jmh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.results.RunResult;
-import org.openjdk.jmh.runner.Runner;
-import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.Options;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
-import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Every benchmark still runs, for a few milliseconds each; the figures are meaningless here. */
+/** Runs the benchmarks for a few milliseconds each; the scores mean nothing here. */
 final class BenchmarksTest {
-  private static final List<Class<?>> ALL =
+  private static final String SHORT = " -wi 0 -i 1 -r 5ms";
+  private static final List<Class<?>> COMPONENTS =
       List.of(
           ApplierBenchmark.class,
           CoreRoundBenchmark.class,
@@ -30,45 +38,149 @@ final class BenchmarksTest {
           SessionTableBenchmark.class,
           SlabBenchmark.class);
 
+  private record Run(int status, String out, String err) {}
+
   @BeforeAll
-  static void otherRunsDoNotMatter() {
+  static void isolate() {
     System.setProperty("jmh.ignoreLock", "true");
+    System.setProperty("aws.disableEc2Metadata", "true");
   }
 
   @Test
-  void everyBenchmarkRuns() throws RunnerException {
-    Options options =
-        new OptionsBuilder()
-            .include("^io\\.quorate\\.bench\\.jmh\\.")
-            .forks(0)
-            .warmupIterations(0)
-            .measurementIterations(1)
-            .measurementTime(TimeValue.milliseconds(5))
-            .param("sessions", "1", "1000")
-            .param("batch", "1", "64")
-            .param("clients", "16")
-            .param("keys", "1000")
-            .param("outstanding", "16")
-            .shouldFailOnError(true)
-            .verbosity(VerboseMode.SILENT)
-            .build();
+  void everyComponentBenchmarkRunsOnEveryPlugin(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("results.json");
 
-    Collection<RunResult> results = new Runner(options).run();
+    Run run =
+        bench(
+            "--all -e Shared -f 0 -p sessions=1,1000 -p batch=1,64 -p clients=16 -p keys=1000 -p"
+                + " outstanding=16"
+                + SHORT
+                + " -rff",
+            file.toString());
 
-    assertThat(results.stream().map(result -> result.getParams().getBenchmark()).distinct())
-        .containsExactlyInAnyOrderElementsOf(methods());
-    assertThat(results).allMatch(result -> result.getPrimaryResult().getScore() > 0);
+    assertThat(run.status).as(run.out).isZero();
+    List<JsonNode> results = new ArrayList<>();
+    new ObjectMapper().readTree(file.toFile()).forEach(results::add);
+    assertThat(results.stream().map(result -> result.get("benchmark").asText()).distinct())
+        .containsExactlyInAnyOrderElementsOf(componentMethods());
+    assertThat(results).allMatch(result -> result.at("/primaryMetric/score").asDouble() > 0);
+    for (String name : List.of("CoreRound", "Runtime")) {
+      assertThat(results)
+          .filteredOn(result -> result.get("benchmark").asText().contains(name))
+          .extracting(result -> result.at("/params/backend").asText())
+          .containsOnly("acme", "paxos", "raft", "s3", "vsr");
+    }
   }
 
   @Test
-  void runListsBenchmarksAndRefusesUnknownOnes() {
-    assertThat(Benchmarks.run(new String[] {"-l"})).isZero();
-    assertThat(Benchmarks.run(new String[] {"noSuchBenchmark", "-v", "SILENT"})).isEqualTo(2);
-    assertThat(Benchmarks.run(new String[] {"-f", "many"})).isEqualTo(2);
+  void sharedSuiteEndsWithAColumnPerBackend() throws IOException {
+    Run run = bench("-p backend=acme -wi 0 -i 3 -r 5ms");
+
+    assertThat(run.status).as(run.out).isZero();
+    assertThat(run.out)
+        .containsPattern("\n +acme\\R")
+        .containsSubsequence(
+            "memory: write throughput, 256 callers (ops/s)",
+            "memory: write latency, 1 caller (us/op)",
+            "memory: linearizable read, 1 caller (us/op)",
+            "grpc: write throughput, 256 callers (ops/s)",
+            "grpc: write latency, 1 caller (us/op)",
+            "grpc: linearizable read, 1 caller (us/op)",
+            "not durable",
+            "fsync")
+        .containsPattern("\\(ops/s\\) +[0-9,.]+ ± [0-9,.]+\\R")
+        .doesNotContain("# JMH version", "Warm-up", "failed");
+    String prefix =
+        TempDirectories.forkOption().substring(TempDirectories.forkOption().indexOf('=') + 1);
+    try (DirectoryStream<Path> left =
+        Files.newDirectoryStream(TempDirectories.parent(), prefix + "*")) {
+      assertThat(left).isEmpty();
+    }
   }
 
-  private static List<String> methods() {
-    return ALL.stream()
+  @Test
+  void backendThatNeedsAnObjectStoreGetsTheEmbeddedServer() {
+    Run run = bench("linearizableRead -p backend=s3 -p variant=grpc" + SHORT);
+
+    assertThat(run.status).as(run.out).isZero();
+    assertThat(run.out).contains("The S3 server is local", "max-puts-per-second = 0");
+  }
+
+  @Test
+  void allBackendsAreWarmedUpBeforeTheFirstIsMeasured() {
+    Run run = bench("writeLatency -p backend=raft,vsr -p variant=memory -w 5ms -i 1 -r 5ms");
+
+    assertThat(run.out).containsSubsequence("Warm-up  1", "Warm-up  2", "Result  1", "Result  2");
+    assertThat(run.out).containsPattern("\n +raft +vsr\\R");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-f 0", "-f 0 -foe false", "-foe false -v SILENT"})
+  void failedSetupFailsTheRun(String options) {
+    Run run =
+        bench("Runtime -p backend=acme -p outstanding=1 -p callbacks=wrong " + options + SHORT);
+
+    assertThat(run.status).isEqualTo(1);
+    assertThat(run.err).contains("failed: submit backend=acme callbacks=wrong");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void crashedForkFailsTheRun(String failOnError) {
+    Run run =
+        bench(
+            "writeLatency -p backend=raft -p variant=memory -jvmArgs -XX:+NoSuchFlag -foe "
+                + failOnError
+                + SHORT);
+
+    assertThat(run.status).isEqualTo(1);
+    assertThat(run.out).contains("NoSuchFlag");
+    assertThat(run.err).contains("failed: writeLatency backend=raft variant=memory");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -p backend=x           | unknown backend 'x'. Use one of acme, paxos, raft, s3, vsr
+          CoreRound -p backend=x | unknown backend 'x'
+          -p variant=disk        | unknown variant 'disk'; use one of memory, grpc
+          noSuchBenchmark        | no benchmark matches
+          (                      | is not a regular expression
+          --all Slab             | either --all or a filter
+          -f many                | many
+          """)
+  void wrongArgumentsGiveOneError(String arguments, String error) {
+    Run run = bench(arguments);
+
+    assertThat(run.status).isEqualTo(2);
+    assertThat(run.err).hasLineCount(1).contains(error);
+    assertThat(run.out).isEmpty();
+  }
+
+  @Test
+  void listShowsAllBenchmarksAndBackends() {
+    assertThat(bench("-l").out)
+        .contains(componentMethods())
+        .contains("SharedBenchmark.writeLatency");
+    assertThat(bench("-lp Shared").out).contains("{acme, paxos, raft, s3, vsr}");
+  }
+
+  private static Run bench(String words, String... more) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    int status =
+        Benchmarks.run(
+            Stream.concat(Stream.of(words.split(" ")), Stream.of(more)).toArray(String[]::new),
+            new PrintStream(out, true, StandardCharsets.UTF_8),
+            new PrintStream(err, true, StandardCharsets.UTF_8));
+    return new Run(
+        status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  private static List<String> componentMethods() {
+    return COMPONENTS.stream()
         .flatMap(type ->
             Arrays.stream(type.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(Benchmark.class))

@@ -1,0 +1,179 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.jmh;
+
+import io.quorate.bench.guice.BackendPlugins;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.openjdk.jmh.profile.GCProfiler;
+import org.openjdk.jmh.results.format.ResultFormatType;
+import org.openjdk.jmh.runner.BenchmarkList;
+import org.openjdk.jmh.runner.BenchmarkListEntry;
+import org.openjdk.jmh.runner.options.CommandLineOptionException;
+import org.openjdk.jmh.runner.options.CommandLineOptions;
+import org.openjdk.jmh.runner.options.Options;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
+import org.openjdk.jmh.runner.options.TimeValue;
+import org.openjdk.jmh.runner.options.VerboseMode;
+
+/**
+ * The benchmarks that a command line selects, and the JMH options to run them with.
+ *
+ * <p>A fork needs 10 to 20 seconds on two cores to compile gRPC and the runtime. The shared suite
+ * has 24 benchmarks and three minutes, so by default it runs in this JVM. All of its benchmarks are
+ * warmed up before the first one is measured, so that no backend runs on colder code than another.
+ */
+final class Selection {
+  private static final String ALL = "--all";
+  private static final String SHARED = SharedBenchmark.class.getName() + ".";
+
+  private final CommandLineOptions given;
+  private final List<String> includes;
+  private final boolean sharedOnly;
+
+  /**
+   * Parses and validates the arguments.
+   *
+   * @throws CommandLineOptionException if an option is wrong or no benchmark matches
+   */
+  Selection(String[] args) throws CommandLineOptionException {
+    List<String> jmhArgs = new ArrayList<>(List.of(args));
+    boolean all = jmhArgs.removeIf(ALL::equals);
+    if (!new CommandLineOptions(jmhArgs.toArray(String[]::new))
+        .getParameter("backend")
+        .hasValue()) {
+      jmhArgs.addAll(0, List.of("-p", "backend=" + String.join(",", BackendPlugins.names())));
+    }
+    given = new CommandLineOptions(jmhArgs.toArray(String[]::new));
+    boolean filtered = !given.getIncludes().isEmpty();
+    if (all && filtered) {
+      throw new CommandLineOptionException("pass either --all or a filter, not both");
+    }
+    boolean lists = given.shouldList() || given.shouldListWithParams();
+    includes = all || filtered || lists ? given.getIncludes() : List.of(SHARED);
+    Set<BenchmarkListEntry> selected =
+        BenchmarkList.defaultList()
+            .find(RunMonitor.full(System.out, VerboseMode.SILENT), includes, given.getExcludes());
+    if (selected.isEmpty() && !lists) {
+      throw new CommandLineOptionException("no benchmark matches the filter; -l lists them");
+    }
+    sharedOnly = selected.stream().allMatch(entry -> isShared(entry.getUsername()));
+    for (String variant : variants()) {
+      if (!SharedBenchmark.VARIANTS.contains(variant)) {
+        throw new CommandLineOptionException(
+            "unknown variant '%s'; use one of %s"
+                .formatted(variant, String.join(", ", SharedBenchmark.VARIANTS)));
+      }
+    }
+    if (selected.stream()
+        .anyMatch(entry -> entry.getParams().orElse(Map.of()).containsKey("backend"))) {
+      // Rejects unknown names and wrong settings before anything runs.
+      backends().forEach(Backends::named);
+    }
+  }
+
+  static boolean isShared(String benchmark) {
+    return benchmark.startsWith(SHARED);
+  }
+
+  /** Returns the options on the command line, with all backends unless it names some. */
+  CommandLineOptions given() {
+    return given;
+  }
+
+  List<String> backends() {
+    return given.getParameter("backend").get().stream().distinct().toList();
+  }
+
+  private Collection<String> variants() {
+    return given.getParameter("variant").orElse(SharedBenchmark.VARIANTS);
+  }
+
+  /** Returns true if the table shows all results, so that JMH's own output is not needed. */
+  boolean isCompact() {
+    return sharedOnly
+        && given.getProfilers().isEmpty()
+        && !given.verbosity().hasValue()
+        && !given.getOutput().hasValue();
+  }
+
+  /** Returns true unless other benchmarks are selected too, or an option needs a fork. */
+  boolean runsSharedSuiteInThisJvm() {
+    boolean needsFork =
+        !given.getProfilers().isEmpty()
+            || given.getJvm().hasValue()
+            || given.getJvmArgs().hasValue()
+            || given.getJvmArgsPrepend().hasValue()
+            || given.getJvmArgsAppend().hasValue()
+            || given.getWarmupForkCount().hasValue()
+            // After a failure JMH skips the teardown, and the group would disturb later benchmarks.
+            || !given.shouldFailOnError().orElse(true);
+    return sharedOnly && given.getForkCount().orElse(needsFork ? 1 : 0) == 0;
+  }
+
+  /** Returns the runs that warm up this JVM; their results are discarded. */
+  List<Options> warmUpRuns() {
+    if (!runsSharedSuiteInThisJvm() || given.getWarmupIterations().orElse(1) == 0) {
+      return List.of();
+    }
+    List<Options> runs = new ArrayList<>();
+    for (String variant : variants()) {
+      // gRPC, Netty and the AWS SDK are much more code to compile than the protocols.
+      TimeValue time = TimeValue.milliseconds(variant.equals(SharedBenchmark.GRPC) ? 4000 : 1000);
+      OptionsBuilder options = new OptionsBuilder();
+      includes.forEach(options::include);
+      given.getExcludes().forEach(options::exclude);
+      runs.add(
+          options
+              .param("backend", backends().toArray(String[]::new))
+              .param("variant", variant)
+              .forks(0)
+              .warmupIterations(0)
+              .measurementIterations(1)
+              .measurementTime(given.getWarmupTime().orElse(time))
+              .shouldFailOnError(true)
+              .build());
+    }
+    return runs;
+  }
+
+  /** Returns the options of the measured run. */
+  Options options() {
+    OptionsBuilder options = new OptionsBuilder();
+    options.parent(given);
+    if (given.getIncludes().isEmpty()) {
+      includes.forEach(options::include);
+    }
+    options.shouldFailOnError(given.shouldFailOnError().orElse(true));
+    options.jvmArgsPrepend(forkOptions().toArray(String[]::new));
+    if (runsSharedSuiteInThisJvm()) {
+      options
+          .forks(0)
+          .warmupIterations(given.getWarmupIterations().orElse(1))
+          .warmupTime(given.getWarmupTime().orElse(TimeValue.milliseconds(800)))
+          .measurementIterations(given.getMeasurementIterations().orElse(12))
+          .measurementTime(given.getMeasurementTime().orElse(TimeValue.milliseconds(250)));
+    }
+    if (!sharedOnly && given.getProfilers().isEmpty()) {
+      options.addProfiler(GCProfiler.class);
+    }
+    if (given.getResult().hasValue() && !given.getResultFormat().hasValue()) {
+      options.resultFormat(ResultFormatType.JSON);
+    }
+    return options.build();
+  }
+
+  private List<String> forkOptions() {
+    List<String> flags = new ArrayList<>(given.getJvmArgsPrepend().orElse(List.of()));
+    flags.add(TempDirectories.forkOption());
+    // Libraries use native code and Unsafe; without these flags each fork would warn about it.
+    flags.add("--enable-native-access=ALL-UNNAMED");
+    if (Runtime.version().feature() >= 24 && !given.getJvm().hasValue()) {
+      flags.add("--sun-misc-unsafe-memory-access=allow");
+    }
+    return flags;
+  }
+}

@@ -1,0 +1,168 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.jmh;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
+import io.quorate.api.Session;
+import io.quorate.core.client.ClientOptions;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
+
+/**
+ * The shared suite: the same three workloads for every backend, through the public client API with
+ * its default settings. {@code docs/benchmarks.md} describes the method.
+ *
+ * <p>The annotations apply to forked runs, where each JVM starts cold. {@link Selection} has the
+ * shorter times of the default run.
+ */
+@State(Scope.Benchmark)
+@Fork(1)
+@Warmup(iterations = 15, time = 1)
+@Measurement(iterations = 10, time = 1)
+public class SharedBenchmark {
+  static final String MEMORY = "memory";
+  static final String GRPC = "grpc";
+  static final List<String> VARIANTS = List.of(MEMORY, GRPC);
+
+  private static final long TIMEOUT_SECONDS = 30;
+
+  /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
+  @Param("raft")
+  public String backend = "raft";
+
+  /** The network and storage: {@link LocalGroup} or {@link GrpcGroup}. */
+  @Param({MEMORY, GRPC})
+  public String variant = MEMORY;
+
+  private final byte[] command = Commands.payload();
+  private final byte[] query = new byte[1];
+  private @Nullable RunningGroup group;
+  private @Nullable Session session;
+
+  /** Callers that each submit their next command when the previous one has completed. */
+  @State(Scope.Thread)
+  public static class Callers {
+    /** The number of commands in flight. */
+    @Param("256")
+    public int callers = 256;
+
+    private final Semaphore completed = new Semaphore(0);
+    private volatile @Nullable Throwable failure;
+
+    /** Makes all callers ready to submit. */
+    @Setup
+    public void start() {
+      if (callers < 1) {
+        throw new IllegalArgumentException("callers must be at least 1, was " + callers);
+      }
+      completed.release(callers);
+    }
+
+    /** Restarts idle callers, so that completions between two iterations are not counted. */
+    @Setup(Level.Iteration)
+    public void resume(SharedBenchmark benchmark) {
+      for (int idle = completed.drainPermits(); idle > 0; idle--) {
+        submit(benchmark);
+      }
+    }
+
+    private void submit(SharedBenchmark benchmark) {
+      CompletableFuture<Receipt> unused =
+          benchmark
+              .write()
+              .whenComplete((receipt, problem) -> {
+                if (problem != null) {
+                  failure = problem;
+                }
+                completed.release();
+              });
+    }
+
+    private void awaitCompletion() throws InterruptedException, TimeoutException {
+      if (!completed.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new TimeoutException("no command completed within " + TIMEOUT_SECONDS + " s");
+      }
+      Throwable failed = failure;
+      if (failed != null) {
+        throw new IllegalStateException("a command failed", failed);
+      }
+    }
+  }
+
+  /** Starts the group, and waits until it has a leader and a session. */
+  @Setup
+  public void start()
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    RunningGroup started =
+        switch (variant) {
+          case MEMORY -> new LocalGroup(Backends.named(backend), ClientOptions.DEFAULT.callbacks());
+          case GRPC -> new GrpcGroup(backend);
+          default -> throw new IllegalArgumentException("variant must be one of " + VARIANTS);
+        };
+    try {
+      session = started.client().openSession().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      group = started;
+    } finally {
+      // JMH does not call the teardown method after a failed setup.
+      if (group == null) {
+        started.close();
+      }
+    }
+  }
+
+  /** Stops the group. */
+  @TearDown
+  public void stop() {
+    Objects.requireNonNull(group).close();
+  }
+
+  /** Counts completed commands while a fixed number of them is in flight. */
+  @Benchmark
+  @BenchmarkMode(Mode.Throughput)
+  @OutputTimeUnit(TimeUnit.SECONDS)
+  public void writeThroughput(Callers callers) throws InterruptedException, TimeoutException {
+    callers.awaitCompletion();
+    callers.submit(this);
+  }
+
+  /** Submits one command and waits for its result. */
+  @Benchmark
+  @BenchmarkMode(Mode.AverageTime)
+  @OutputTimeUnit(TimeUnit.MICROSECONDS)
+  public Receipt writeLatency() throws InterruptedException, ExecutionException {
+    return write().get();
+  }
+
+  /** Sends one linearizable query and waits for its result. */
+  @Benchmark
+  @BenchmarkMode(Mode.AverageTime)
+  @OutputTimeUnit(TimeUnit.MICROSECONDS)
+  public byte[] linearizableRead() throws InterruptedException, ExecutionException {
+    return Objects.requireNonNull(group).client().read(query, ReadConsistency.LINEARIZABLE).get();
+  }
+
+  private CompletableFuture<Receipt> write() {
+    return Objects.requireNonNull(session).submit(command);
+  }
+}

@@ -1,0 +1,55 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.jmh;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** The data directories of one run, including those of its forks. */
+final class TempDirectories {
+  private static final String PROPERTY = "quorate.bench.run";
+
+  /** The same in all JVMs of a run, so that the parent can clean up after a crashed fork. */
+  private static final String PREFIX =
+      System.getProperty(PROPERTY, "quorate-bench-" + UUID.randomUUID() + "-");
+
+  private TempDirectories() {}
+
+  static Path parent() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  static Path create() throws IOException {
+    return Files.createTempDirectory(parent(), PREFIX);
+  }
+
+  /** Returns the JVM option that makes a fork part of this run. */
+  static String forkOption() {
+    return "-D" + PROPERTY + "=" + PREFIX;
+  }
+
+  /** Deletes all directories that are left of this run. */
+  static void deleteAll() {
+    try (DirectoryStream<Path> left = Files.newDirectoryStream(parent(), PREFIX + "*")) {
+      left.forEach(TempDirectories::delete);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot list " + parent(), e);
+    }
+  }
+
+  static void delete(Path directory) {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete " + directory, e);
+    }
+  }
+}
