@@ -35,7 +35,7 @@ import picocli.CommandLine.Unmatched;
     })
 final class BenchCommand implements Callable<Integer> {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
-  private boolean help;
+  private boolean unusedHelp; // picocli prints the help itself.
 
   @Option(names = "--all", description = "Run all benchmarks; takes about 20 minutes.")
   private boolean all;

@@ -77,7 +77,9 @@ public final class Benchmarks {
       return USAGE;
     } catch (RunnerException | IOException e) {
       String cause =
-          e.getCause() instanceof ProfilerException wrong ? " " + wrong.getMessage() + " (-lprof lists the profilers)" : "";
+          e.getCause() instanceof ProfilerException wrong
+              ? " " + wrong.getMessage() + " (-lprof lists the profilers)"
+              : "";
       err.println("quorate bench: " + e.getMessage() + cause);
       return FAILED;
     }
