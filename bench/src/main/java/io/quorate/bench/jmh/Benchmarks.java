@@ -136,6 +136,9 @@ public final class Benchmarks {
   }
 
   private static void requireSuccess(RunMonitor monitor) throws RunnerException {
+    if (RunMonitor.isShuttingDown()) {
+      throw new RunnerException("interrupted");
+    }
     if (!monitor.failures().isEmpty()) {
       throw new RunnerException("failed: " + String.join("; ", monitor.failures()));
     }

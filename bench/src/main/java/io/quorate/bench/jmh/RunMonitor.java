@@ -52,6 +52,17 @@ final class RunMonitor implements OutputFormat {
     return List.copyOf(failures);
   }
 
+  /** Returns true after Ctrl-C, when a benchmark fails only because its group is being stopped. */
+  static boolean isShuttingDown() {
+    try {
+      // The JDK has no query for this, but rejects changes to the hooks during shutdown.
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException e) {
+      return true;
+    }
+  }
+
   private void fail() {
     if (!failed) {
       failed = true;
@@ -96,7 +107,7 @@ final class RunMonitor implements OutputFormat {
         || line.startsWith("<failed to invoke")) {
       fail();
     }
-    if (phase != null && failed && !line.isEmpty()) {
+    if (phase != null && failed && !line.isEmpty() && !isShuttingDown()) {
       out.println(line);
     }
     full.println(line);
