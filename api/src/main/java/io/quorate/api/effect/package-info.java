@@ -4,8 +4,9 @@
  * What a state machine wants done in the world outside: intents that are committed with the command
  * that has them, and handlers that carry them out on the leader.
  *
- * <p>The promise: at least once, with one key; exactly once where the receiver honours the key or
- * the fence.
+ * <p>An effect is executed at least once, always with the same key. It takes effect exactly once
+ * only if the receiver deduplicates by that key. The fencing number lets a receiver reject a
+ * replaced leader, but does not prevent duplicates.
  *
  * <p>Starting point: {@link io.quorate.api.effect.Effect}.
  */

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does each effect by an HTTP request with an {@code Idempotency-Key}: at least once with one key;
- * exactly once where the receiver honours the key or the fence.
+ * Executes each effect as an HTTP request with an {@code Idempotency-Key}. The request is sent at
+ * least once, and takes effect exactly once only if the receiver deduplicates by that key.
  *
  * <pre>{@code
  * HttpClient client = HttpClient.newHttpClient();
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The key is sent as the IETF's draft has it, in quotes; the fence, {@link Attempt#epoch}, as
- * {@value #FENCE}. Receivers that want the key elsewhere get it from {@link Attempt#key}.
+ * {@value #FENCE}. The fence lets a receiver reject a replaced leader, but does not prevent
+ * duplicates. Receivers that want the key elsewhere get it from {@link Attempt#key}.
  *
  * <table>
  * <caption>What answers mean</caption>

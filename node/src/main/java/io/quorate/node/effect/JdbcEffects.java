@@ -14,9 +14,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does each effect by statements in a database, in one transaction with a row that says so: at
- * least once with one key; exactly once where the receiver honours the key or the fence, as the
- * database does here.
+ * Executes each effect as statements in a database. They commit exactly once, because the same
+ * transaction inserts a row with the effect's key as its primary key.
  *
  * <pre>{@code
  * builder.effects(

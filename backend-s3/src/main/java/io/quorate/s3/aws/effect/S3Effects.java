@@ -20,8 +20,8 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Does each effect by creating one object: at least once with one key; exactly once where the
- * receiver honours the key or the fence, as a store that knows {@code If-None-Match} does here.
+ * Executes each effect by creating one object. The object is created exactly once if the store
+ * supports {@code If-None-Match}.
  *
  * <pre>{@code
  * builder.effects(
