@@ -176,8 +176,8 @@ final class CompareCommand implements Callable<Integer> {
       defaultValue = "none",
       paramLabel = "PROFILE",
       description =
-          "Latency of the embedded object store: none, or as published for S3 standard or express"
-              + " (default: none).")
+          "Latency of the embedded object store: none, standard or express (default: none)."
+              + " The last two are Quorate's own models of S3; a real bucket may be slower.")
   private String s3Latency;
 
   @Option(

@@ -75,8 +75,8 @@ final class S3Commands implements Runnable {
         paramLabel = "<profile>",
         defaultValue = "NONE",
         description =
-            "How long requests take: none, or as published for S3 standard or express"
-                + " (default: none).")
+            "Delay of each request: none, standard or express (default: none). The last two are"
+                + " Quorate's own models of S3; a real bucket may be slower.")
     private Latency latency;
 
     @Option(

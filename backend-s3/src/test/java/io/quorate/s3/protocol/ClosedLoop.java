@@ -18,7 +18,7 @@ import java.util.Random;
 
 /**
  * Callers who each wait for an answer before they call again, a leader, and a store with the
- * latencies that Amazon publishes, in virtual time: what the protocol makes of them on a machine
+ * latencies of our S3 model, in virtual time: what the protocol makes of them on a machine
  * that is never busy with anything else.
  */
 final class ClosedLoop {

@@ -213,8 +213,13 @@ final class Findings {
         && options.get("s3Latency").asText().equals("none")) {
       notes.add(
           "The object store was the embedded one, which answers at once: a real bucket takes tens"
-              + " of milliseconds for every batch. --s3-latency standard or express adds what is"
-              + " published.");
+              + " of milliseconds for every batch. --s3-latency standard or express adds a modelled"
+              + " delay.");
+    } else if (store && options.get("s3").asText().equals("embedded")) {
+      notes.add(
+          "The latency of the object store is Quorate's own model, not a measurement of S3. Others"
+              + " report a median of 100 ms for a PUT to S3, where the standard model has 30 ms."
+              + " S3 Express One Zone stores data in a single availability zone.");
     }
     if (options.get("ratePerSecond").intValue() == 0) {
       notes.add(

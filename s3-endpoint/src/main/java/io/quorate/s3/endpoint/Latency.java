@@ -5,15 +5,16 @@ package io.quorate.s3.endpoint;
 import java.util.random.RandomGenerator;
 
 /**
- * How long requests take beside the work that they are, as published for Amazon S3: small objects
- * in the bucket's region, log-normal between median and 99th percentile.
+ * A model of the delay of S3 requests: log-normal with a given median and p99, for any object size.
+ * The numbers are our own choice within the ranges that Amazon describes. Others report higher
+ * ones, see {@code docs/object-stores.md}.
  */
 public enum Latency {
   /** As fast as it goes. */
   NONE(0, 0, 0, 0),
-  /** S3 Standard: tens of milliseconds, tails of 100 to 200. */
+  /** Models S3 Standard: tens of milliseconds, tails of 100 to 200. */
   STANDARD(20, 120, 30, 160),
-  /** S3 Express One Zone: single-digit milliseconds. */
+  /** Models S3 Express One Zone: single-digit milliseconds. */
   EXPRESS(4, 10, 5, 14);
 
   /** Of the standard normal distribution: 1 of 100 values is beyond it. */

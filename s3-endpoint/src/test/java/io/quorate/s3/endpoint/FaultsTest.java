@@ -169,10 +169,10 @@ final class FaultsTest {
         .hasMessageContaining("between 0 and 1");
   }
 
-  /** The published figures: median and 99th percentile of small objects. */
+  /** Checks the median and p99 of the latency model. */
   @ParameterizedTest
   @CsvSource({"STANDARD, true, 30, 160", "STANDARD, false, 20, 120", "EXPRESS, true, 5, 14"})
-  void latencyIsAsPublished(Latency latency, boolean write, double medianMs, double p99Ms) {
+  void latencyFollowsTheModel(Latency latency, boolean write, double medianMs, double p99Ms) {
     SplittableRandom random = new SplittableRandom(1);
     double[] sample =
         random.doubles(20_000).map(unused -> latency.nanos(write, random) / 1e6).sorted().toArray();
