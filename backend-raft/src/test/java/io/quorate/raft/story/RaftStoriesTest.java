@@ -24,6 +24,17 @@ final class RaftStoriesTest {
     return Scenario.of(RaftWorlds.with(RaftConfig.defaults())).seed(7);
   }
 
+  @Test
+  void aColdStartReturnsBeforeTheFirstElection() {
+    Scenario s = story().startCold();
+    assertThat(s.world().now()).isZero();
+    assertThat(s.cluster().leader()).isNull();
+    s.isolate(s.node(1));
+    s.untilAnotherLeads(SOON, s.node(1));
+    s.await(s.client(1).put(1, 10));
+    s.check();
+  }
+
   @Test // §5.1: the group goes on without its leader, and the leader learns that it was deposed
   void anIsolatedLeaderCommitsNothingAndIsReplaced() {
     Scenario s = story().start();

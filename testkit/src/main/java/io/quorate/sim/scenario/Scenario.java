@@ -123,9 +123,14 @@ public final class Scenario {
       return this;
     }
 
+    /** Schedules the start of all replicas and returns before any virtual time has passed. */
+    public Scenario startCold() {
+      return new Scenario(this);
+    }
+
     /** Starts all replicas and waits for a leader. */
     public Scenario start() {
-      Scenario scenario = new Scenario(this);
+      Scenario scenario = startCold();
       scenario.until(() -> scenario.cluster.leader() != null, BOUND, "somebody leads");
       return scenario;
     }
