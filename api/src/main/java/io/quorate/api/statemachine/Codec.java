@@ -31,8 +31,8 @@ public interface Codec<T> {
    *
    * <p>The format stays, and is CBOR: {@code docs/library.md} has it. A later version of the record
    * may have more components at its end: absent ones are read as zero, null or empty. Bytes in
-   * which a component has a value that this version does not know cannot be decoded, since a command
-   * must not be executed in part.
+   * which a component has a value that this version does not know cannot be decoded, since a
+   * command must not be executed in part.
    *
    * <p><b>Warning:</b> a replica skips a command that it cannot decode, and so diverges from the
    * replicas that can. Upgrade all replicas before submitting a new subtype, constant or component.

@@ -18,8 +18,8 @@ import java.util.Random;
 
 /**
  * Callers who each wait for an answer before they call again, a leader, and a store with the
- * latencies of our S3 model, in virtual time: what the protocol makes of them on a machine
- * that is never busy with anything else.
+ * latencies of our S3 model, in virtual time: what the protocol makes of them on a machine that is
+ * never busy with anything else.
  */
 final class ClosedLoop {
   private static final long MS = 1_000_000;
