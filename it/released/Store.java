@@ -2,9 +2,11 @@
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.node.Backups;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.backup.BackupProgress;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.samples.kv.KvStateMachine;
@@ -18,7 +20,7 @@ import java.util.List;
 /**
  * Three replicas that store a little, write down what they hold, and are killed by SIGKILL: {@code
  * java -cp <jars of a release> Store.java <lines of the configuration>}, in an empty folder. Run by
- * {@code store.sh}, with any release.
+ * {@code keep.sh}. With {@code -Dbackup=FILE} it also takes a backup.
  */
 final class Store {
   private Store() {}
@@ -62,6 +64,9 @@ final class Store {
     List<String> lines = new ArrayList<>();
     for (Item each : store.scan("", "", 1000, ReadConsistency.LINEARIZABLE).join().items()) {
       lines.add(each.revision() + "\t" + each.key() + "\t" + each.value());
+    }
+    if (System.getProperty("backup") != null) {
+      Backups.unconfigured().take(client, System.getProperty("backup"), BackupProgress.NONE);
     }
     Files.write(Path.of("expected.tsv"), lines);
     new ProcessBuilder("kill", "-9", Long.toString(ProcessHandle.current().pid())).start();

@@ -33,10 +33,16 @@ data() {
   store raft 'backend = raft'
   store raft-rocksdb 'backend = raft, rocksdb.log = rocksdb'
   store vsr 'backend = vsr'
+  store paxos 'backend = paxos'
   store s3-folder 'backend = s3, s3 { store = folder, folder = objects }'
 }
 
-# The same on machines whose language has other digits; two members know nothing but the bucket.
+# A backup, and the keys that must be found after it is restored.
+backup() {
+  JAVA_TOOL_OPTIONS=-Dbackup=orders.backup store backup 'backend = raft' data
+}
+
+# Data directories from machines whose language has other digits; two members know nothing but the bucket.
 languages() {
   export LC_ALL=C.UTF-8
   JAVA_TOOL_OPTIONS='-Duser.language=ar -Duser.country=EG' store raft-arabic 'backend = raft'
@@ -45,22 +51,31 @@ languages() {
     data/orders/n2 data/orders/n3
 }
 
-# A user's program, and the signatures that it could have used.
+# Users' programs, and the snapshot with pending timers and an effect that one of them leaves.
 program() {
-  local classes=$work/program plugin module
+  local classes=$work/program plugin
   "${bin}javac" -proc:none --release 21 -g:none -cp "$jars/*" -d "$classes" "$here"/program/*.java
   mkdir -p "$classes/META-INF/services"
   for plugin in Backend Storage Transport; do
     echo "released.Ledger\$Own$plugin" > "$classes/META-INF/services/io.quorate.node.plugin.${plugin}Plugin"
   done
   "${bin}jar" --create --file "$out/program.jar" -C "$classes" .
-  for module in api node; do
-    cp "$jars/quorate-$module"-*.jar "$out/quorate-$module.jar"
+  mkdir "$work/reminders"
+  cd "$work/reminders"
+  "${bin}java" -cp "$out/program.jar:$jars/*" released.Reminders store
+  "${bin}jar" --create --no-manifest --file "$out/reminders.zip" ./*
+}
+
+# The signatures that programs can use. The tracing module and its library are not part of the
+# distribution, so they come from the build and from Maven's local repository.
+api() {
+  local version path=$jars/* jar
+  version=$(sed -n 's|.*<opentelemetry.version>\(.*\)<.*|\1|p' "$checkout/pom.xml")
+  for jar in "$checkout"/tracing-opentelemetry/target/quorate-*.jar \
+    ~/.m2/repository/io/opentelemetry/*/"$version"/*.jar; do
+    [ ! -f "$jar" ] || path+=:$jar
   done
-  mkdir "$work/core"
-  cd "$work/core"
-  "${bin}jar" --extract --file "$jars"/quorate-core-*.jar io/quorate/core/{port,client/ClientOptions.class}
-  "${bin}jar" --create --file "$out/quorate-core.jar" io
+  "${bin}java" -cp "$path" "$here/../src/test/java/io/quorate/it/released/Signatures.java" "$out/api.txt"
 }
 
 # Configuration files, scenarios, command lines.
@@ -75,5 +90,5 @@ results() {
   cp "$work/report/results.json" "$out"
 }
 
-[ $# -gt 0 ] || set -- data languages program files results
+[ $# -gt 0 ] || set -- data backup program api files results
 for part in "$@"; do "$part"; done

@@ -5,6 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.quorate.it.released.Released;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,12 +19,34 @@ import java.util.List;
  * target}.
  */
 final class ReleasedJars {
+  private static final String CHECKOUT = System.getProperty("quorate.release", "");
+
   private ReleasedJars() {}
+
+  /** Returns all releases, or only the one that is checked out at {@code -Dquorate.release}. */
+  static List<String> selected() throws IOException, InterruptedException {
+    List<String> releases = Released.names();
+    if (CHECKOUT.isEmpty()) {
+      return releases;
+    }
+    Process git =
+        new ProcessBuilder("git", "-C", CHECKOUT, "rev-parse", "HEAD")
+            .redirectErrorStream(true)
+            .start();
+    String head = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    git.waitFor();
+    List<String> selected = releases.stream().filter(head::startsWith).toList();
+    assertThat(selected)
+        .withFailMessage(
+            "-Dquorate.release must be a git checkout of one of %s, but HEAD of %s is: %s",
+            releases, CHECKOUT, head)
+        .isNotEmpty();
+    return selected;
+  }
 
   /** Its class path; skips the test where the history does not reach back to the commit. */
   static String of(String commit) throws IOException, InterruptedException {
-    String built = System.getProperty("quorate.release", "");
-    Path checkout = built.isEmpty() ? build(commit) : Path.of(built);
+    Path checkout = CHECKOUT.isEmpty() ? build(commit) : Path.of(CHECKOUT);
     Path jars = checkout.resolve("cli/target/quorate/lib");
     assertThat(jars).as("the jars of " + commit).isDirectory();
     return jars.toAbsolutePath() + File.separator + "*";

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.it.released.Released;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A program that was compiled with the jars of a released commit, on today's: {@code
@@ -22,11 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedProgramTest {
   @TempDir private Path folder;
 
+  static List<Path> timersAndEffects() throws IOException {
+    return Released.files("reminders.zip");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = "99c6f1c")
+  @MethodSource("io.quorate.it.released.Released#names")
   void runsWithTodaysJars(String release) throws IOException {
-    Path program =
-        Path.of(System.getProperty("quorate.root"), "it", "released", release, "program.jar");
     List<Integer> ports = FreePorts.some(3);
     Files.writeString(
         folder.resolve("quorate.conf"),
@@ -38,12 +41,28 @@ class ReleasedProgramTest {
         }
         """
             .formatted(ports.get(0), ports.get(1), ports.get(2)));
-    String classPath = program + File.pathSeparator + ProductClasses.classPath();
 
-    try (ChildJvm jvm =
-        ChildJvm.start("ledger", folder, classPath, "released.Ledger", List.of("quorate.conf"))) {
+    String output = run(Released.directory(release), "released.Ledger", "quorate.conf");
+
+    assertThat(output).contains("the program is content");
+  }
+
+  @ParameterizedTest
+  @MethodSource("timersAndEffects")
+  void resumesTheTimersAndEffectsOfASnapshot(Path archive) throws IOException {
+    Released.unpack(archive, folder);
+
+    String output = run(archive.getParent(), "released.Reminders", "resume");
+
+    assertThat(output).contains("timers and effects were resumed");
+  }
+
+  private String run(Path release, String main, String argument) {
+    String classPath =
+        release.resolve("program.jar") + File.pathSeparator + ProductClasses.classPath();
+    try (ChildJvm jvm = ChildJvm.start("program", folder, classPath, main, List.of(argument))) {
       assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
-      assertThat(jvm.out()).contains("the program is content");
+      return jvm.out();
     }
   }
 }

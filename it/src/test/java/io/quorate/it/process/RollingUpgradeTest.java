@@ -8,14 +8,15 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three processes of a released commit become processes of this one, one after the other, and go
@@ -24,16 +25,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(1200)
 class RollingUpgradeTest {
-  private static final String RELEASE = "99c6f1c";
-  private static final int KEYS = 3000;
+  /** The only release that has neither Paxos nor membership changes. */
+  private static final String FIRST_RELEASE = "99c6f1c";
 
-  private static String released;
+  private static final int KEYS = 3000;
+  private static final String RAFT =
+      "backend = raft, raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }";
+  private static final String VSR = "backend = vsr, vsr.view-change-timeout = 2 s";
+  private static final String PAXOS =
+      "backend = paxos, paxos { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }";
+  private static final String S3 =
+      "backend = s3, s3 { store = folder, folder = objects, snapshot-every-slots = 200 }";
 
   @TempDir private Path folder;
 
-  @BeforeAll
-  static void build() throws IOException, InterruptedException {
-    released = ReleasedJars.of(RELEASE);
+  static List<Arguments> allBackends() throws IOException, InterruptedException {
+    return withEachRelease(RAFT, VSR + ", rocksdb.log = rocksdb", PAXOS, S3);
+  }
+
+  static List<Arguments> quorumBackends() throws IOException, InterruptedException {
+    return withEachRelease(RAFT, VSR, PAXOS);
+  }
+
+  private static List<Arguments> withEachRelease(String... backends)
+      throws IOException, InterruptedException {
+    List<Arguments> cases = new ArrayList<>();
+    for (String release : ReleasedJars.selected()) {
+      for (String backend : backends) {
+        if (!(backend.equals(PAXOS) && release.equals(FIRST_RELEASE))) {
+          cases.add(Arguments.of(release, backend));
+        }
+      }
+    }
+    return cases;
   }
 
   /**
@@ -41,13 +65,10 @@ class RollingUpgradeTest {
    * slow, so that a busy machine has none that nobody asked for.
    */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "backend = raft, raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }",
-        "backend = vsr, vsr.view-change-timeout = 2 s, rocksdb.log = rocksdb",
-        "backend = s3, s3 { store = folder, folder = objects, snapshot-every-slots = 200 }"
-      })
-  void nothingIsLostOrDoubledOnTheWayUpAndBack(String backend) throws IOException {
+  @MethodSource("allBackends")
+  void nothingIsLostOrDoubledOnTheWayUpAndBack(String release, String backend)
+      throws IOException, InterruptedException {
+    String released = ReleasedJars.of(release);
     String settings = backend + "\n  snapshot { every-log-bytes = 1 MiB }";
     List<String> nodes = List.of("n1", "n2", "n3");
     try (ReplicaGroup group = ReplicaGroup.start(folder, nodes, settings, released);
@@ -58,7 +79,7 @@ class RollingUpgradeTest {
           "up-",
           KEYS,
           () -> nodes.forEach(node -> replace(group, client, node, ProductClasses.classPath())));
-      assertAnOldClientIsServed(group);
+      assertAnOldClientIsServed(group, released);
       LoadUnderFault.run(
           group,
           client,
@@ -72,14 +93,12 @@ class RollingUpgradeTest {
     }
   }
 
-  /** While one replica of the old release is in the group, nobody can change its members. */
+  /** The members cannot change while a replica of the first release is in the group. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "backend = raft, raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }",
-        "backend = vsr, vsr.view-change-timeout = 2 s"
-      })
-  void membersOfAnOldGroupChangeOnceAllAreUpgraded(String backend) throws IOException {
+  @MethodSource("quorumBackends")
+  void membersOfAnOldGroupChangeOnceAllAreUpgraded(String release, String backend)
+      throws IOException, InterruptedException {
+    String released = ReleasedJars.of(release);
     List<String> nodes = List.of("n1", "n2", "n3");
     try (ReplicaGroup group = ReplicaGroup.start(folder, nodes, backend, released);
         QuorateClient client = group.connect()) {
@@ -91,10 +110,12 @@ class RollingUpgradeTest {
           () -> {
             replace(group, client, "n1", ProductClasses.classPath());
             replace(group, client, "n2", ProductClasses.classPath());
-            Command early =
-                Command.run(
-                    "admin", "remove", "n1", "--config", group.config(), "--timeout", "20s");
-            assertThat(early.err()).contains("n3 ", " release"); // says it itself if it leads
+            if (release.equals(FIRST_RELEASE)) {
+              Command early =
+                  Command.run(
+                      "admin", "remove", "n1", "--config", group.config(), "--timeout", "20s");
+              assertThat(early.err()).contains("n3 ", " release"); // says it itself if it leads
+            }
             replace(group, client, "n3", ProductClasses.classPath());
             ReplacedMachinesTest.replaceDead(group, "n1", "n4");
           });
@@ -105,7 +126,7 @@ class RollingUpgradeTest {
   }
 
   /** Clients may be upgraded last. */
-  private void assertAnOldClientIsServed(ReplicaGroup group) {
+  private void assertAnOldClientIsServed(ReplicaGroup group, String released) {
     List<String> load =
         List.of(
             "kv", "load", "--generate", "50", "--key-prefix", "old-", "--config", group.config());

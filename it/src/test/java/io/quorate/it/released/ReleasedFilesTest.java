@@ -13,7 +13,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Timeout;
@@ -36,10 +38,15 @@ class ReleasedFilesTest {
     return Released.files("agreements.tsv");
   }
 
+  /** Returns each scenario once, even if several releases have it. */
   static List<Path> scenarios() throws IOException {
-    return Released.files(".txt").stream()
-        .filter(file -> file.getParent().endsWith("scenarios"))
-        .toList();
+    Map<String, Path> byContent = new LinkedHashMap<>();
+    for (Path file : Released.files(".txt")) {
+      if (file.getParent().endsWith("scenarios")) {
+        byContent.putIfAbsent(Files.readString(file), file);
+      }
+    }
+    return List.copyOf(byContent.values());
   }
 
   static List<Path> commands() throws IOException {

@@ -16,7 +16,6 @@ import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -24,12 +23,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Today's replicas on what those of released commits left when they were killed. */
@@ -39,25 +37,30 @@ class StoredDataTest {
 
   @TempDir private Path folder;
 
+  /** Returns the data directories of the key-value store, which are named after their backend. */
   static List<Path> archives() throws IOException {
-    return Released.files(".zip");
+    return Released.files(".zip").stream()
+        .filter(file -> !file.endsWith("backup.zip") && !file.endsWith("reminders.zip"))
+        .toList();
+  }
+
+  /** Returns each backup with both kinds of target: data directories and a bucket. */
+  static Stream<Arguments> backups() throws IOException {
+    return Released.files("backup.zip").stream()
+        .flatMap(file -> Stream.of(Arguments.of(file, "raft"), Arguments.of(file, "s3")));
   }
 
   @ParameterizedTest
   @MethodSource("archives")
   void opensWholeAndGoesOn(Path archive) throws IOException {
-    unpack(archive);
-    List<Item> expected = new ArrayList<>();
-    for (String line : Files.readAllLines(folder.resolve("expected.tsv"))) {
-      String[] parts = line.split("\t", 3);
-      expected.add(new Item(parts[1], parts[2], Long.parseLong(parts[0])));
-    }
-    String config = config(archive.getFileName().toString());
+    Released.unpack(archive, folder);
+    List<Item> expected = expected();
+    String config = config(archive.getFileName().toString().split("[-.]", 2)[0]);
     try (Stream<Path> nodes = Files.list(folder.resolve("data/orders"))) {
-      nodes.forEach(data -> assertSound(data.toString()));
+      nodes.forEach(data -> admin("inspect", data.toString()));
     }
     if (config.contains("backend = s3")) {
-      assertSound("--config", Files.writeString(folder.resolve("s3.conf"), config).toString());
+      admin("inspect", "--config", Files.writeString(folder.resolve("s3.conf"), config).toString());
     }
 
     start(config);
@@ -77,9 +80,35 @@ class StoredDataTest {
     assertEachHas(expected);
   }
 
+  @ParameterizedTest
+  @MethodSource("backups")
+  void backupIsVerifiedAndRestored(Path archive, String backend) throws IOException {
+    Released.unpack(archive, folder);
+    String backup = folder.resolve("orders.backup").toString();
+    String config = config(backend);
+    Path file = Files.writeString(folder.resolve("restored.conf"), config);
+
+    admin("verify", backup);
+    admin("restore", backup, "--config", file.toString());
+
+    start(config);
+    assertEachHas(expected());
+    try (KvClient store = KvClient.open(log()).join()) {
+      assertThat(store.increment("counter", 1).join()).isEqualTo(4);
+    }
+  }
+
+  private List<Item> expected() throws IOException {
+    List<Item> expected = new ArrayList<>();
+    for (String line : Files.readAllLines(folder.resolve("expected.tsv"))) {
+      String[] parts = line.split("\t", 3);
+      expected.add(new Item(parts[1], parts[2], Long.parseLong(parts[0])));
+    }
+    return expected;
+  }
+
   /** Nothing about the kind of log: a release must see for itself what it is given. */
-  private String config(String archive) throws IOException {
-    String backend = archive.substring(0, archive.indexOf(archive.contains("-") ? '-' : '.'));
+  private String config(String backend) throws IOException {
     List<Integer> ports = FreePorts.some(3);
     return """
     quorate {
@@ -101,29 +130,15 @@ class StoredDataTest {
                 : "");
   }
 
-  private static void assertSound(String... what) {
+  /** Runs {@code quorate admin}, which must succeed. */
+  private static void admin(String... arguments) {
     StringWriter out = new StringWriter();
     PrintWriter writer = new PrintWriter(out, true);
-    List<String> command = new ArrayList<>(List.of("admin", "inspect"));
-    command.addAll(List.of(what));
+    List<String> command = new ArrayList<>(List.of("admin"));
+    command.addAll(List.of(arguments));
     int code =
         Main.commandLine().setOut(writer).setErr(writer).execute(command.toArray(String[]::new));
     assertThat(code).as(out.toString()).isZero();
-  }
-
-  private void unpack(Path archive) throws IOException {
-    try (InputStream file = Files.newInputStream(archive);
-        ZipInputStream zip = new ZipInputStream(file)) {
-      for (ZipEntry each = zip.getNextEntry(); each != null; each = zip.getNextEntry()) {
-        Path target = folder.resolve(each.getName());
-        if (each.isDirectory()) {
-          Files.createDirectories(target);
-        } else {
-          Files.createDirectories(target.getParent());
-          Files.copy(zip, target);
-        }
-      }
-    }
   }
 
   private void start(String config) {

@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that programs written for a release still compile and link with today's classes. */
+class ReleasedApiTest {
+
+  static List<Path> releases() throws IOException {
+    return Released.names().stream()
+        .map(name -> Released.directory(name).resolve("api.txt"))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void everyReleasedSignatureIsKept(Path api) throws IOException {
+    Map<String, List<String>> types = read(api);
+    List<String> broken = new ArrayList<>();
+
+    types.forEach((name, recorded) -> {
+      try {
+        Signatures.breakingChanges(recorded, Signatures.load(name))
+            .forEach(change -> broken.add(name + " " + change));
+      } catch (ClassNotFoundException e) {
+        broken.add(name + " is gone");
+      }
+    });
+
+    assertThat(types).containsKeys("io.quorate.api.Session", "io.quorate.sim.scenario.Scenario");
+    assertThat(broken).as("incompatible changes since " + api).isEmpty();
+  }
+
+  private static Map<String, List<String>> read(Path api) throws IOException {
+    Map<String, List<String>> types = new TreeMap<>();
+    List<String> current = new ArrayList<>();
+    for (String line : Files.readAllLines(api)) {
+      if (line.startsWith(Signatures.INDENT)) {
+        current.add(line.strip());
+      } else {
+        current = new ArrayList<>();
+        types.put(line, current);
+      }
+    }
+    return types;
+  }
+
+  @Test
+  void reportsChangedMethodsAndNewAbstractOnes() {
+    assertThat(changes(Fixtures.Store.class, Fixtures.BrokenStore.class))
+        .containsExactlyInAnyOrder(
+            "lost: abstract java.util.List<String> keys()",
+            "lost: void flush()",
+            "breaks subtypes with: abstract java.util.List<Long> keys()",
+            "breaks subtypes with: abstract void run()");
+  }
+
+  @Test
+  void acceptsDefaultMethodsAndMethodsMovedToASupertype() {
+    assertThat(changes(Fixtures.Store.class, Fixtures.CompatibleStore.class)).isEmpty();
+  }
+
+  @Test
+  void reportsAClassThatBecameFinalOrLostAConstructorOrSupertype() {
+    assertThat(changes(Fixtures.Options.class, Fixtures.BrokenOptions.class))
+        .containsExactlyInAnyOrder(
+            "lost: can be implemented or extended",
+            "lost: can be instantiated",
+            "lost: is a subtype of Cloneable",
+            "lost: new()",
+            "lost: protected int limit");
+  }
+
+  private static List<String> changes(Class<?> before, Class<?> after) {
+    return Signatures.breakingChanges(Signatures.describe(before), after);
+  }
+}
