@@ -33,11 +33,6 @@
       <groupId>com.typesafe</groupId>
       <artifactId>config</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-sim</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -71,10 +66,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

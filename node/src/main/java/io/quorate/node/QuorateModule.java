@@ -3,12 +3,9 @@
 package io.quorate.node;
 
 import com.google.inject.Binder;
-import com.google.inject.Injector;
 import com.google.inject.Key;
-import com.google.inject.PrivateModule;
-import com.google.inject.Provider;
-import com.google.inject.Scopes;
-import com.google.inject.name.Names;
+import com.google.inject.Module;
+import com.google.inject.util.Modules;
 import com.typesafe.config.Config;
 import io.quorate.api.Lead;
 import io.quorate.api.NodeId;
@@ -18,11 +15,9 @@ import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
-import io.quorate.core.runtime.SystemClock;
-import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.ReplicaBindings.Extension;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
@@ -34,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -65,46 +59,22 @@ import org.jspecify.annotations.Nullable;
  * @see BackendModule
  * @see QuorateClientModule
  */
-public final class QuorateModule extends PrivateModule {
-  private static final String LOG_SOURCE =
-      "QuorateModule (remove your own binding of ReplicatedLog, or use Modules.override)";
-
-  private final Function<@Nullable String, QuorateConfig> configReader;
-  private final GroupKeys keys;
-  private final Component<StateMachine> stateMachine;
-  private final List<Extension<?>> extensions;
-  private final boolean bindsTypedLog;
-
-  /** An effect handler, listener, task or tracer, and how to add it to the node. */
-  private record Extension<T>(Component<T> component, Registration<T> registration) {
-    BiConsumer<NodeBuilder, QuorateNode> bind(Binder binder, int number) {
-      Provider<T> provider = component.bind(binder, "extension " + number);
-      return (builder, node) -> registration.add(builder, provider.get(), node);
-    }
-  }
-
-  private interface Registration<T> {
-    void add(NodeBuilder builder, T extension, QuorateNode node);
-  }
+public final class QuorateModule implements Module {
+  private final Module bindings;
 
   /**
-   * Creates a module for a replica of an existing state machine. Unlike the {@linkplain
-   * #builder(QuorateConfig) builder}, it binds no {@code TypedLog}.
+   * Creates a module for a replica of an existing state machine. {@link ReplicatedLog} can be
+   * injected, and the application may also bind it itself. Unlike the {@linkplain
+   * #builder(QuorateConfig) builder}, this constructor binds no {@code TypedLog}.
    */
   public QuorateModule(QuorateConfig config, StateMachine stateMachine) {
-    // Programs that use this constructor may have their own binding of TypedLog.
-    this(builder(config).stateMachine(stateMachine), false);
+    this(
+        Modules.combine(
+            builder(config).stateMachine(stateMachine).bindings(false), new FallbackLogModule()));
   }
 
-  private QuorateModule(Builder builder, boolean bindsTypedLog) {
-    if (builder.stateMachine == null) {
-      throw new IllegalStateException("the module has no state machine. Call stateMachine().");
-    }
-    this.configReader = builder.configReader;
-    this.keys = builder.keys;
-    this.stateMachine = builder.stateMachine;
-    this.extensions = List.copyOf(builder.extensions);
-    this.bindsTypedLog = bindsTypedLog;
+  private QuorateModule(Module bindings) {
+    this.bindings = bindings;
   }
 
   /** Returns a builder for a replica with a complete configuration, which names its backend. */
@@ -138,90 +108,8 @@ public final class QuorateModule extends PrivateModule {
   }
 
   @Override
-  protected void configure() {
-    Provider<Injector> injector = getProvider(Injector.class);
-    Provider<QuorateConfig> config =
-        bindPrivately(
-            QuorateConfig.class, () -> BackendModule.read(injector.get(), keys, configReader));
-    Provider<Plugins> plugins = bindPlugins(config);
-    Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
-    Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
-    Provider<Application> application = bindApplication(config, machine, node);
-
-    // The node asks for the application only when it starts. Therefore handlers, listeners and
-    // tasks can inject the node and its logs without a dependency cycle.
-    Provider<Clock> clock = getProvider(keys.of(Clock.class));
-    keys.expose(binder(), Clock.class).toInstance(new SystemClock());
-    keys.expose(binder(), QuorateNode.class)
-        .toProvider(
-            () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
-        .in(Scopes.SINGLETON);
-
-    // Guice prints the source if the application binds the same key.
-    keys.expose(binder().withSource(LOG_SOURCE), ReplicatedLog.class)
-        .toProvider(() -> new LentLog(node.get()::runningLog))
-        .in(Scopes.SINGLETON);
-    if (bindsTypedLog) {
-      TypedLogs.key(keys, stateMachine.key().getTypeLiteral())
-          .ifPresent(key -> TypedLogs.expose(binder(), keys, key, TypedLogs.codecsOf(machine)));
-    }
-  }
-
-  /** Binds each configured part to its own key, and returns the parts after all overrides. */
-  private Provider<Plugins> bindPlugins(Provider<QuorateConfig> config) {
-    Provider<Plugins> configured = bindPrivately(Plugins.class, () -> Plugins.of(config.get()));
-    bind(keys.of(Backend.class)).toProvider(() -> configured.get().backend());
-    keys.expose(binder(), StorageEngine.class).toProvider(() -> configured.get().storage());
-    keys.expose(binder(), ObjectStorage.class).toProvider(() -> configured.get().objects());
-    keys.expose(binder(), Network.class).toProvider(() -> configured.get().network());
-
-    Provider<Backend> backend = getProvider(keys.of(Backend.class));
-    Provider<StorageEngine> storage = getProvider(keys.of(StorageEngine.class));
-    Provider<ObjectStorage> objects = getProvider(keys.of(ObjectStorage.class));
-    Provider<Network> network = getProvider(keys.of(Network.class));
-    return () -> {
-      Backend actual = backend.get();
-      if (!actual.name().equals(configured.get().backend().name())) {
-        throw new ConfigurationException(
-            "quorate.backend is %s, but Backend is bound to %s. Change the setting instead of the binding."
-                .formatted(config.get().backend(), actual.name()));
-      }
-      return new Plugins(actual, storage.get(), objects.get(), network.get());
-    };
-  }
-
-  private Provider<Application> bindApplication(
-      Provider<QuorateConfig> config, Provider<StateMachine> machine, Provider<QuorateNode> node) {
-    keys.expose(binder(), StateMachineOwner.class)
-        .toProvider(() -> new StateMachineOwner(config.get(), machine.get()))
-        .in(Scopes.SINGLETON);
-    Provider<StateMachineOwner> owner = getProvider(keys.of(StateMachineOwner.class));
-    Provider<Injector> injector = getProvider(Injector.class);
-    List<BiConsumer<NodeBuilder, QuorateNode>> bound = new ArrayList<>();
-    for (Extension<?> extension : extensions) {
-      bound.add(extension.bind(binder(), bound.size() + 1));
-    }
-    // Eager in every stage, so that creating the injector reports any error in the wiring.
-    bind(privateKey(Application.class))
-        .toProvider(() -> {
-          QuorateNode target = node.get();
-          owner.get().requireExclusive(injector.get());
-          NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
-          bound.forEach(extension -> extension.accept(builder, target));
-          return builder.application();
-        })
-        .asEagerSingleton();
-    return getProvider(privateKey(Application.class));
-  }
-
-  private <T> Provider<T> bindPrivately(Class<T> type, Provider<T> provider) {
-    bind(privateKey(type)).toProvider(provider).in(Scopes.SINGLETON);
-    return getProvider(privateKey(type));
-  }
-
-  /** Returns a key that cannot conflict with the application's own binding of the type. */
-  private static <T> Key<T> privateKey(Class<T> type) {
-    return Key.get(type, Names.named(QuorateModule.class.getName()));
+  public void configure(Binder binder) {
+    binder.install(bindings);
   }
 
   /**
@@ -373,7 +261,14 @@ public final class QuorateModule extends PrivateModule {
      * @throws IllegalStateException if no state machine was set
      */
     public QuorateModule build() {
-      return new QuorateModule(this, true);
+      return new QuorateModule(bindings(true));
+    }
+
+    private Module bindings(boolean bindsLogs) {
+      if (stateMachine == null) {
+        throw new IllegalStateException("the module has no state machine. Call stateMachine().");
+      }
+      return new ReplicaBindings(configReader, keys, stateMachine, extensions, bindsLogs);
     }
 
     private void setStateMachine(Component<StateMachine> machine) {

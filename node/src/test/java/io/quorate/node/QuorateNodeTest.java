@@ -182,7 +182,8 @@ class QuorateNodeTest {
 
   @Test
   void theConstructorBindsTheNodeAndTheLog() {
-    Injector injector = Guice.createInjector(new QuorateModule(config, new Nothing()));
+    Injector injector =
+        Guice.createInjector(new StrictModule(), new QuorateModule(config, new Nothing()));
 
     QuorateNode node = injector.getInstance(QuorateNode.class);
 
@@ -193,7 +194,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void anOwnBindingOfTheLogNeedsAnOverride() {
+  void theConstructorAcceptsTheApplicationsOwnBindingOfTheLog() {
     Module replica = new QuorateModule(config, new Nothing());
     ReplicatedLog log =
         new LentLog(() -> {
@@ -201,10 +202,8 @@ class QuorateNodeTest {
         });
     Module own = binder -> binder.bind(ReplicatedLog.class).toInstance(log);
 
-    assertThatThrownBy(() -> Guice.createInjector(replica, own))
-        .hasMessageContaining("remove your own binding of ReplicatedLog, or use Modules.override");
-    Module both = Modules.override(replica, new StrictModule()).with(own);
-    assertThat(Guice.createInjector(both).getInstance(ReplicatedLog.class)).isSameAs(log);
+    assertThat(Guice.createInjector(replica, own).getInstance(ReplicatedLog.class)).isSameAs(log);
+    assertThat(Guice.createInjector(own, replica).getInstance(ReplicatedLog.class)).isSameAs(log);
   }
 
   @Test

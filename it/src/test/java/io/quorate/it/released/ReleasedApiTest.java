@@ -17,6 +17,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that programs written for a release still compile and link with today's classes. */
 class ReleasedApiTest {
+  /**
+   * The one accepted change, which the changelog lists. As a {@code PrivateModule}, {@code
+   * QuorateModule} could provide the log only by breaking every program that binds the log itself.
+   */
+  private static final List<String> ACCEPTED =
+      List.of(
+          "io.quorate.node.QuorateModule lost: is a subtype of com.google.inject.PrivateModule",
+          "io.quorate.node.QuorateModule lost: protected void configure()");
 
   static List<Path> releases() throws IOException {
     return Released.names().stream()
@@ -40,6 +48,7 @@ class ReleasedApiTest {
     });
 
     assertThat(types).containsKeys("io.quorate.api.Session", "io.quorate.sim.scenario.Scenario");
+    broken.removeAll(ACCEPTED);
     assertThat(broken).as("incompatible changes since " + api).isEmpty();
   }
 

@@ -1,0 +1,145 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.Binder;
+import com.google.inject.Injector;
+import com.google.inject.Key;
+import com.google.inject.PrivateModule;
+import com.google.inject.Provider;
+import com.google.inject.Scopes;
+import com.google.inject.name.Names;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.Clock;
+import io.quorate.core.runtime.SystemClock;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.StorageEngine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The bindings of one replica, which a {@link QuorateModule} installs. */
+final class ReplicaBindings extends PrivateModule {
+  private final Function<@Nullable String, QuorateConfig> configReader;
+  private final GroupKeys keys;
+  private final Component<StateMachine> stateMachine;
+  private final List<Extension<?>> extensions;
+  private final boolean bindsLogs;
+
+  /** An effect handler, listener, task or tracer, and how to add it to the node. */
+  record Extension<T>(Component<T> component, Registration<T> registration) {
+    BiConsumer<NodeBuilder, QuorateNode> bind(Binder binder, int number) {
+      Provider<T> provider = component.bind(binder, "extension " + number);
+      return (builder, node) -> registration.add(builder, provider.get(), node);
+    }
+  }
+
+  interface Registration<T> {
+    void add(NodeBuilder builder, T extension, QuorateNode node);
+  }
+
+  ReplicaBindings(
+      Function<@Nullable String, QuorateConfig> configReader,
+      GroupKeys keys,
+      Component<StateMachine> stateMachine,
+      List<Extension<?>> extensions,
+      boolean bindsLogs) {
+    this.configReader = configReader;
+    this.keys = keys;
+    this.stateMachine = stateMachine;
+    this.extensions = List.copyOf(extensions);
+    this.bindsLogs = bindsLogs;
+  }
+
+  @Override
+  protected void configure() {
+    Provider<Injector> injector = getProvider(Injector.class);
+    Provider<QuorateConfig> config =
+        bindPrivately(
+            QuorateConfig.class, () -> BackendModule.read(injector.get(), keys, configReader));
+    Provider<Plugins> plugins = bindPlugins(config);
+    Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
+    Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
+    Provider<Application> application = bindApplication(config, machine, node);
+
+    // The node asks for the application only when it starts. Therefore handlers, listeners and
+    // tasks can inject the node and its logs without a dependency cycle.
+    Provider<Clock> clock = getProvider(keys.of(Clock.class));
+    keys.expose(binder(), Clock.class).toInstance(new SystemClock());
+    keys.expose(binder(), QuorateNode.class)
+        .toProvider(
+            () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
+        .in(Scopes.SINGLETON);
+
+    if (bindsLogs) {
+      keys.expose(binder(), ReplicatedLog.class)
+          .toProvider(() -> new LentLog(node.get()::runningLog))
+          .in(Scopes.SINGLETON);
+      TypedLogs.key(keys, stateMachine.key().getTypeLiteral())
+          .ifPresent(key -> TypedLogs.expose(binder(), keys, key, TypedLogs.codecsOf(machine)));
+    }
+  }
+
+  /** Binds each configured part to its own key, and returns the parts after all overrides. */
+  private Provider<Plugins> bindPlugins(Provider<QuorateConfig> config) {
+    Provider<Plugins> configured = bindPrivately(Plugins.class, () -> Plugins.of(config.get()));
+    bind(keys.of(Backend.class)).toProvider(() -> configured.get().backend());
+    keys.expose(binder(), StorageEngine.class).toProvider(() -> configured.get().storage());
+    keys.expose(binder(), ObjectStorage.class).toProvider(() -> configured.get().objects());
+    keys.expose(binder(), Network.class).toProvider(() -> configured.get().network());
+
+    Provider<Backend> backend = getProvider(keys.of(Backend.class));
+    Provider<StorageEngine> storage = getProvider(keys.of(StorageEngine.class));
+    Provider<ObjectStorage> objects = getProvider(keys.of(ObjectStorage.class));
+    Provider<Network> network = getProvider(keys.of(Network.class));
+    return () -> {
+      Backend actual = backend.get();
+      if (!actual.name().equals(configured.get().backend().name())) {
+        throw new ConfigurationException(
+            "quorate.backend is %s, but Backend is bound to %s. Change the setting instead of the binding."
+                .formatted(config.get().backend(), actual.name()));
+      }
+      return new Plugins(actual, storage.get(), objects.get(), network.get());
+    };
+  }
+
+  private Provider<Application> bindApplication(
+      Provider<QuorateConfig> config, Provider<StateMachine> machine, Provider<QuorateNode> node) {
+    keys.expose(binder(), StateMachineOwner.class)
+        .toProvider(() -> new StateMachineOwner(config.get(), machine.get()))
+        .in(Scopes.SINGLETON);
+    Provider<StateMachineOwner> owner = getProvider(keys.of(StateMachineOwner.class));
+    Provider<Injector> injector = getProvider(Injector.class);
+    List<BiConsumer<NodeBuilder, QuorateNode>> bound = new ArrayList<>();
+    for (Extension<?> extension : extensions) {
+      bound.add(extension.bind(binder(), bound.size() + 1));
+    }
+    // Eager in every stage, so that creating the injector reports any error in the wiring.
+    bind(privateKey(Application.class))
+        .toProvider(() -> {
+          QuorateNode target = node.get();
+          owner.get().requireExclusive(injector.get());
+          NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
+          bound.forEach(extension -> extension.accept(builder, target));
+          return builder.application();
+        })
+        .asEagerSingleton();
+    return getProvider(privateKey(Application.class));
+  }
+
+  private <T> Provider<T> bindPrivately(Class<T> type, Provider<T> provider) {
+    bind(privateKey(type)).toProvider(provider).in(Scopes.SINGLETON);
+    return getProvider(privateKey(type));
+  }
+
+  /** Returns a key that cannot conflict with the application's own binding of the type. */
+  private static <T> Key<T> privateKey(Class<T> type) {
+    return Key.get(type, Names.named(QuorateModule.class.getName()));
+  }
+}
