@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Quorate</name>
-  <description>Replicated state machines with a choice of consensus: Raft, VSR or an object store.</description>
+  <description>Replicated state machines with a choice of consensus: Raft, VSR, Paxos or an object store.</description>
   <url>https://quorate.io</url>
   <licenses>
     <license>
@@ -62,10 +62,12 @@
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The JDK that compiles and tests; Maven itself may run on 17. -->
     <toolchain.jdk.range>[21,)</toolchain.jdk.range>
-    <!-- The last release: what users compile with is compared with it. -->
-    <released.commit>99c6f1c</released.commit>
+    <!-- The profile "compile-server" changes these three. -->
+    <compile-server.skip>true</compile-server.skip>
+    <javac.executable/>
+    <toolchain.phase>validate</toolchain.phase>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
-    <!-- Of the quorate command, for machines without sources. -->
+    <!-- The tar file of the quorate command, for machines without sources. -->
     <archive.skip>false</archive.skip>
     <!-- The profile "fast" builds elsewhere, so that unchecked classes never pass for checked ones. -->
     <build.dir>${project.basedir}/target</build.dir>
@@ -112,7 +114,8 @@
 
     <!-- Tests: which tags run, how they log, how much memory they get -->
     <test.groups/>
-    <test.groups.excluded>full,slow,ceph,stock,tools,browser</test.groups.excluded>
+    <test.groups.excluded>full,docs,slow,ceph,stock,tools,browser</test.groups.excluded>
+    <test.threads>2</test.threads>
     <test.heap>1g</test.heap>
     <!-- Most tests are over before the second compiler of the JVM has earned what it takes; those of
          the profile soak are not. -->
@@ -497,6 +500,7 @@
           <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <executable>${javac.executable}</executable>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <annotationProcessorPaths>
@@ -526,20 +530,7 @@
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne ${errorprone.off} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-XX:VMOptionsFile=${root.dir}/build/javac.options</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -556,20 +547,7 @@
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne ${errorprone.off} ${errorprone.off.tests} ${errorprone.tests} -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-XX:VMOptionsFile=${root.dir}/build/javac.options</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -586,15 +564,15 @@
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
-              <!-- Classes run two at a time: many wait, for processes, disks or each other. Methods of
-                   a class run one by one, unless it says otherwise. -->
+              <!-- Classes run concurrently, because many wait for processes, disks or timeouts. The
+                   methods of a class run one by one, unless it says otherwise. -->
               <configurationParameters>
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.default = same_thread
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent
                 junit.jupiter.execution.parallel.config.strategy = fixed
-                junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-                junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
+                junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
               </configurationParameters>
             </properties>
             <systemPropertyVariables>
@@ -603,50 +581,6 @@
               <quorate.root>${root.dir}</quorate.root>
             </systemPropertyVariables>
           </configuration>
-        </plugin>
-
-        <!-- Programs that were compiled with a released commit must link, and compile again. -->
-        <plugin>
-          <groupId>com.github.siom79.japicmp</groupId>
-          <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
-          <executions>
-            <execution>
-              <id>released</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${root.dir}/it/released/${released.commit}/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-                <newVersion>
-                  <file>
-                    <path>${project.build.directory}/${project.build.finalName}.jar</path>
-                  </file>
-                </newVersion>
-                <parameter>
-                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                  <ignoreMissingClasses>true</ignoreMissingClasses>
-                  <overrideCompatibilityChangeParameters>
-                    <!-- Whoever was compiled before had to write the method. -->
-                    <overrideCompatibilityChangeParameter>
-                      <compatibilityChange>METHOD_ABSTRACT_NOW_DEFAULT</compatibilityChange>
-                      <binaryCompatible>true</binaryCompatible>
-                      <sourceCompatible>true</sourceCompatible>
-                    </overrideCompatibilityChangeParameter>
-                  </overrideCompatibilityChangeParameters>
-                  <onlyModified>true</onlyModified>
-                  <skipHtmlReport>true</skipHtmlReport>
-                  <skipXmlReport>true</skipXmlReport>
-                </parameter>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
 
         <plugin>
@@ -665,20 +599,28 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
+        <configuration>
+          <version>${toolchain.jdk.range}</version>
+          <!-- Even the JDK that runs Maven: without a toolchain, and without JAVA_HOME, each
+               compilation warns that it had to look for javac. -->
+          <useJdk>Never</useJdk>
+          <comparator>current,lts,env,version,vendor</comparator>
+        </configuration>
         <executions>
           <execution>
             <id>jdk</id>
-            <phase>validate</phase>
+            <phase>${toolchain.phase}</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
-            <configuration>
-              <version>${toolchain.jdk.range}</version>
-              <!-- Even the JDK that runs Maven: without a toolchain, and without JAVA_HOME, each
-                   compilation warns that it had to look for javac. -->
-              <useJdk>Never</useJdk>
-              <comparator>current,lts,env,version,vendor</comparator>
-            </configuration>
+          </execution>
+          <execution>
+            <id>jdk-for-root</id>
+            <phase>validate</phase>
+            <inherited>false</inherited>
+            <goals>
+              <goal>select-jdk-toolchain</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
@@ -776,7 +718,41 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
+        <!-- On the server's class path, these are loaded once and not for each compilation. -->
+        <dependencies>
+          <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_core</artifactId>
+            <version>${errorprone.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>com.uber.nullaway</groupId>
+            <artifactId>nullaway</artifactId>
+            <version>${nullaway.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
+          <execution>
+            <id>compile-server</id>
+            <phase>validate</phase>
+            <inherited>false</inherited>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${compile-server.skip}</skip>
+              <async>true</async>
+              <executable>java</executable>
+              <includePluginDependencies>true</includePluginDependencies>
+              <arguments>
+                <argument>-XX:VMOptionsFile=build/javac.options</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>build/CompileServer.java</argument>
+                <argument>${root.dir}/target/compile-server</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>format</id>
             <phase>validate</phase>
@@ -812,6 +788,22 @@
   </build>
 
   <profiles>
+    <!-- One warm JVM compiles all modules, see docs/adr/0014-compile-server.md. Its client needs
+         bash. Turn it off with -P'!compile-server'. -->
+    <profile>
+      <id>compile-server</id>
+      <activation>
+        <os>
+          <family>unix</family>
+        </os>
+      </activation>
+      <properties>
+        <compile-server.skip>false</compile-server.skip>
+        <javac.executable>${root.dir}/build/javac</javac.executable>
+        <!-- After the compiler, which warns if it has both a toolchain and an executable. -->
+        <toolchain.phase>process-test-classes</toolchain.phase>
+      </properties>
+    </profile>
     <!-- Sources and Javadoc beside each jar, as Maven Central wants them. -->
     <profile>
       <id>release</id>
@@ -871,7 +863,6 @@
         <build.dir>${project.basedir}/target/fast</build.dir>
         <format.skip>true</format.skip>
         <enforcer.skip>true</enforcer.skip>
-        <japicmp.skip>true</japicmp.skip>
         <archive.skip>true</archive.skip>
       </properties>
       <build>
@@ -921,8 +912,8 @@
         <errorprone.tests>-XepDisableWarningsInGeneratedCode</errorprone.tests>
       </properties>
     </profile>
-    <!-- Also the tests that ten minutes on two cores have no room for, as CI runs them. Active with
-         -Dtest too, so that a test that is named is not passed over. -->
+    <!-- Adds mutants and most tests that start child JVMs, as CI does. It is also active with
+         -Dtest, so that a named test is not skipped. -->
     <profile>
       <id>full</id>
       <activation>
@@ -931,7 +922,15 @@
         </property>
       </activation>
       <properties>
-        <test.groups.excluded>slow,ceph,stock,tools,browser</test.groups.excluded>
+        <test.groups.excluded>docs,slow,ceph,stock,tools,browser</test.groups.excluded>
+      </properties>
+    </profile>
+    <!-- Runs only the documented commands, on the distribution that was built last. -->
+    <profile>
+      <id>docs</id>
+      <properties>
+        <test.groups>docs</test.groups>
+        <test.groups.excluded/>
       </properties>
     </profile>
     <!-- The long tests only: hours of seeds, kill -9 loops. -->

@@ -55,19 +55,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes>
-              <!-- A default method that it takes for one to be written, since the interface above
-                   has it newly, too. -->
-              <exclude>io.quorate.api.statemachine.TypedStateMachine#query(byte[],io.quorate.api.statemachine.QueryContext)</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -15,6 +15,9 @@
   <description>What stands in for other classes on the page of the lab.</description>
 
   <properties>
+    <!-- Build steps of this module need the toolchain early, so it does not use the compile server. -->
+    <javac.executable/>
+    <toolchain.phase>validate</toolchain.phase>
     <module.name>io.quorate.browser.parts</module.name>
     <!-- Two of the classes run in the compiler to WebAssembly, which runs in Maven's own JVM. -->
     <maven.compiler.release>17</maven.compiler.release>

@@ -18,6 +18,8 @@
     <module.name>io.quorate.cli</module.name>
     <dist.lib>${project.basedir}/target/quorate/lib</dist.lib>
     <dist.peers>${project.basedir}/target/quorate/peers</dist.peers>
+    <!-- No other module is built beside this one. -->
+    <test.threads>3</test.threads>
   </properties>
 
   <dependencies>
@@ -119,7 +121,8 @@
         <executions>
           <execution>
             <id>rules-left-out</id>
-            <phase>process-classes</phase>
+            <!-- The toolchain is selected in this phase at the latest. -->
+            <phase>process-test-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
