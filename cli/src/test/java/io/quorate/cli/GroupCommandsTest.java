@@ -145,7 +145,8 @@ class GroupCommandsTest {
     String since = Long.toString(before);
     CompletableFuture<CommandRun> watch =
         CompletableFuture.supplyAsync(
-            () -> run("kv", "watch", "live-", "--since", since, "--count", "3", "--every", "10m"));
+            () -> run("kv", "watch", "live-", "--since", since, "--count", "3", "--every", "10m"),
+            Thread.ofPlatform().daemon()::start);
     run("kv", "put", "live-a", "1");
     run("kv", "put", "other", "1");
     run("kv", "incr", "live-a");
@@ -197,7 +198,8 @@ class GroupCommandsTest {
     long before = json(run("kv", "put", "mark", "3", "--json")).get("revision").longValue();
     CompletableFuture<CommandRun> load =
         CompletableFuture.supplyAsync(
-            () -> run("kv", "load", file.toString(), "--outstanding", "64", "--json"));
+            () -> run("kv", "load", file.toString(), "--outstanding", "64", "--json"),
+            Thread.ofPlatform().daemon()::start);
     NodeId victim = group.leader();
     while (!load.isDone() && run("kv", "get", "killed-200").code() != 0) {
       Thread.onSpinWait();

@@ -65,14 +65,16 @@ class MemberCommandsTest {
         KvClient store = KvClient.open(client.log()).join()) {
       AtomicBoolean enough = new AtomicBoolean();
       CompletableFuture<Long> written =
-          CompletableFuture.supplyAsync(() -> {
-            long sum = 0;
-            while (!enough.get()) {
-              sum++;
-              assertThat(store.increment("sum", 1).join()).isEqualTo(sum);
-            }
-            return sum;
-          });
+          CompletableFuture.supplyAsync(
+              () -> {
+                long sum = 0;
+                while (!enough.get()) {
+                  sum++;
+                  assertThat(store.increment("sum", 1).join()).isEqualTo(sum);
+                }
+                return sum;
+              },
+              Thread.ofPlatform().daemon()::start);
 
       group.kill(N3);
       CommandRun replaced = admin(group, "replace", "n3", group.join("n4"));

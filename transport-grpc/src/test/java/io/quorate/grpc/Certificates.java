@@ -27,7 +27,7 @@ public final class Certificates {
   /** A new certificate and key; trusts the given ones. */
   public TlsFiles make(String name, boolean clientCertificates, String... trusted)
       throws IOException, GeneralSecurityException, InterruptedException {
-    Path store = folder.resolve(name + ".p12");
+    Path store = folder.resolve(name + ".jks");
     if (!Files.exists(store)) {
       generate(name, store);
     }
@@ -35,7 +35,7 @@ public final class Certificates {
     for (String other : trusted) {
       Path certificate = folder.resolve(other + ".crt");
       if (!Files.exists(certificate)) {
-        generate(other, folder.resolve(other + ".p12"));
+        generate(other, folder.resolve(other + ".jks"));
       }
       trust.append(Files.readString(certificate));
     }
@@ -75,7 +75,7 @@ public final class Certificates {
   public TlsFiles issue(
       String name, String authority, boolean clientCertificates, String from, int days)
       throws IOException, GeneralSecurityException, InterruptedException {
-    Path store = folder.resolve(authority + ".p12");
+    Path store = folder.resolve(authority + ".jks");
     if (!Files.exists(store)) {
       generate(authority, store);
     }
@@ -103,7 +103,7 @@ public final class Certificates {
   /** As a person has it, or a program: with a name, and for no host. */
   public TlsFiles issueTo(String name, String authority)
       throws IOException, GeneralSecurityException, InterruptedException {
-    Path store = folder.resolve(authority + ".p12");
+    Path store = folder.resolve(authority + ".jks");
     if (!Files.exists(store)) {
       generate(authority, store);
     }
@@ -140,7 +140,9 @@ public final class Certificates {
             "-dname",
             "CN=" + name,
             "-storetype",
-            "PKCS12",
+            "JKS", // PKCS12 spends most of the run on deriving keys from the password
+            "-keypass",
+            "changeit",
             "-storepass",
             "changeit",
             "-keystore",
@@ -158,7 +160,7 @@ public final class Certificates {
 
   private void export(Path store, String alias, String name)
       throws IOException, GeneralSecurityException {
-    KeyStore keys = KeyStore.getInstance("PKCS12");
+    KeyStore keys = KeyStore.getInstance("JKS");
     try (InputStream in = Files.newInputStream(store)) {
       keys.load(in, "changeit".toCharArray());
     }

@@ -64,7 +64,8 @@ final class NodeGroup implements LogGroup {
   /** Stops the leader as a crash would, and starts it again. */
   @Override
   public void disturb() {
-    disturbances.add(CompletableFuture.runAsync(this::crashLeader));
+    disturbances.add(
+        CompletableFuture.runAsync(this::crashLeader, Thread.ofPlatform().daemon()::start));
   }
 
   private synchronized void crashLeader() {

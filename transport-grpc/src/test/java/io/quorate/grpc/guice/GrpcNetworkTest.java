@@ -36,8 +36,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The network as nodes use it. */
+@Isolated("inspects all threads of the JVM")
 final class GrpcNetworkTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final NodeId N1 = NodeId.of("n1");
@@ -179,7 +181,13 @@ final class GrpcNetworkTest {
   }
 
   @Test
-  void allThreadsAreTheSharedEventLoops() throws IOException {
+  void allThreadsAreTheSharedEventLoops() throws IOException, InterruptedException {
+    // Other tests use gRPC's default pools, whose threads exit shortly after their last use.
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().startsWith("grpc-")) {
+        thread.join(Duration.ofSeconds(30));
+      }
+    }
     exchangeEverything();
     assertThat(Thread.getAllStackTraces().keySet())
         .extracting(Thread::getName)
