@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigValue;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -119,9 +118,7 @@ final class QuorateContender implements Contender {
   @Override
   public Target connect(GroupSetup setup) {
     return new LogTarget(
-        QuorateClient.connect(
-            config(setup, 1, setup.ports()).groupConfig(),
-            ClientOptions.DEFAULT.withCallbacks(ClientOptions.DIRECT)), // none of ours blocks
+        QuorateClient.connect(config(setup, 1, setup.ports()).groupConfig()),
         setup.conditions().consistency());
   }
 
