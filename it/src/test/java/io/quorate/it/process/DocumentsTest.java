@@ -5,8 +5,9 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Main;
+import io.quorate.it.docs.DocumentedCommand;
+import io.quorate.it.docs.Documents;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,39 +32,26 @@ import picocli.CommandLine;
  * tests that they name, and the rules that code cites.
  */
 class DocumentsTest {
-  /**
-   * A line of its own in a block of code, up to a remark behind several blanks or {@code #}; or a
-   * piece of code in a sentence.
-   */
-  private static final Pattern COMMAND =
-      Pattern.compile(
-          "(?m)^(?:\\$ )?\\./quorate +(.+?)(?: {2,}.*| *#.*)?$|`\\./quorate +([^`\\n]+)`");
-
   /** File, and place in it; either may be missing. */
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)]+))?\\)");
 
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
+  /** This is the quick check; {@code DocumentedCommandsTest} runs the commands. */
   @Test
-  void everyCommandIsUnderstood() throws IOException {
-    List<String> problems = new ArrayList<>();
-    int commands = 0;
-    for (Path document : documents()) {
-      Matcher matcher = COMMAND.matcher(Files.readString(document));
-      while (matcher.find()) {
-        String command = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-        if (command.startsWith("…")) {
-          continue;
-        }
-        commands++;
-        problem(command.replace("…", "").strip())
-            .ifPresent(
-                text -> problems.add(name(document) + ": ./quorate " + command + ": " + text));
-      }
-    }
-    assertThat(problems).isEmpty();
-    assertThat(commands).as("commands in the documents").isGreaterThan(5);
+  void everyCommandIsUnderstood() {
+    List<DocumentedCommand> commands =
+        Documents.all().stream()
+            .flatMap(document -> DocumentedCommand.in(document).stream())
+            .filter(command -> command.text().matches("\\./quorate [^…]+"))
+            .toList();
+    assertThat(commands)
+        .hasSizeGreaterThan(50)
+        .allSatisfy(command -> {
+          String arguments = command.text().substring("./quorate ".length());
+          assertThat(problem(arguments)).as("%s", command).isEmpty();
+        });
   }
 
   private static Optional<String> problem(String command) {
@@ -147,9 +135,10 @@ class DocumentsTest {
   }
 
   /** Each piece of code in the guide stands, line by line, in the file that is linked before it. */
-  @Test
-  void everyPieceOfTheGuideIsFromTheCode() throws IOException {
-    Path guide = ROOT.resolve("docs/write-a-backend.md");
+  @ParameterizedTest
+  @ValueSource(strings = {"docs/write-a-backend.md", "docs/guice.md"})
+  void everyPieceOfTheGuideIsFromTheCode(String page) throws IOException {
+    Path guide = ROOT.resolve(page);
     Matcher piece =
         Pattern.compile("\\]\\((\\.\\./[^)]+)\\)[^\n]*:\n\n```\\w*\n(.*?)```", Pattern.DOTALL)
             .matcher(Files.readString(guide));
@@ -164,6 +153,7 @@ class DocumentsTest {
 
   /** The program of the page, compiled and run as the page says. */
   @Test
+  @Tag("full")
   void theServiceWithATimerAndAnEffectWorks(@TempDir Path folder)
       throws IOException, InterruptedException {
     Matcher program =
@@ -193,23 +183,10 @@ class DocumentsTest {
     return ROOT.relativize(document).toString();
   }
 
-  /** Those at the root, and all in docs. */
-  private static List<Path> documents() throws IOException {
-    List<Path> documents = new ArrayList<>();
-    try (Stream<Path> files = Files.list(ROOT)) {
-      files.filter(DocumentsTest::isDocument).forEach(documents::add);
-    }
-    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
-      files.filter(DocumentsTest::isDocument).forEach(documents::add);
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    return documents;
-  }
-
-  private static boolean isDocument(Path path) {
-    return path.toString().endsWith(".md")
-        && !path.endsWith("0000-template.md")
-        && Files.isRegularFile(path);
+  private static List<Path> documents() {
+    return Documents.all().stream()
+        .filter(name -> name.endsWith(".md"))
+        .map(ROOT::resolve)
+        .toList();
   }
 }

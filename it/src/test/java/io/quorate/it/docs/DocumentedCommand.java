@@ -1,0 +1,53 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A command that a document tells its reader to type.
+ *
+ * @param section the page and the heading above the command
+ */
+public record DocumentedCommand(String section, String text) {
+  private static final String START = "(?:\\./quorate |mvn |samples/[\\w-]+/run\\.sh\\b)";
+
+  /**
+   * Matches a line of a code block or of a comment, without a trailing remark, or else a code span
+   * in a sentence.
+   */
+  private static final Pattern COMMAND =
+      Pattern.compile("^[ #$]*(" + START + ".*?)(?: {2,}.*| #.*)?$|`(" + START + "[^`]*)`");
+
+  /** Returns the commands of a document in the order in which they appear. */
+  public static List<DocumentedCommand> in(String document) {
+    return parse(document, Documents.read(document));
+  }
+
+  static List<DocumentedCommand> parse(String document, String content) {
+    List<DocumentedCommand> commands = new ArrayList<>();
+    String section = document;
+    boolean inCodeBlock = false;
+    for (String line : content.lines().toList()) {
+      if (line.strip().startsWith("```")) {
+        inCodeBlock = !inCodeBlock;
+      } else if (!inCodeBlock && document.endsWith(".md") && line.startsWith("##")) {
+        section = document + ", " + line.replaceFirst("#+ ", "");
+      }
+      Matcher matcher = COMMAND.matcher(line);
+      while (matcher.find()) {
+        String text = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
+        commands.add(new DocumentedCommand(section, text));
+      }
+    }
+    return commands;
+  }
+
+  @Override
+  public String toString() {
+    return section + ": " + text;
+  }
+}

@@ -1,0 +1,123 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Runs every documented command through the launcher, on the distribution that was built last.
+ * Other tests use Maven's class path, so only this one notices a jar that does not ship.
+ *
+ * <p>{@code -Dquorate.section=TEXT} selects the sections whose page or heading contains the text.
+ */
+@Tag("docs")
+final class DocumentedCommandsTest {
+  private static final String RUN_BY_CI = ".ci/run runs these tests in an earlier step";
+
+  /** The commands that are not run, by prefix, each with its reason. */
+  private static final Map<String, String> NOT_RUN =
+      Map.of(
+          "mvn verify", RUN_BY_CI,
+          "mvn -Plab verify", RUN_BY_CI,
+          "mvn -q -Pfast,lab", RUN_BY_CI);
+
+  @TempDir private static Path scratch;
+
+  @TestFactory
+  @Execution(ExecutionMode.CONCURRENT)
+  Stream<DynamicTest> everySectionWorksAsWritten() throws IOException {
+    assertThat(Documents.ROOT.resolve("cli/target/quorate/lib"))
+        .as("the distribution, which mvn package builds")
+        .isNotEmptyDirectory();
+    Checkout checkout = new Checkout(scratch);
+    Set<String> alreadyRun = ConcurrentHashMap.newKeySet();
+    Map<String, List<String>> sections =
+        commands()
+            .filter(command -> NOT_RUN.keySet().stream().noneMatch(command.text()::startsWith))
+            .filter(
+                command -> command.section().contains(System.getProperty("quorate.section", "")))
+            .collect(
+                groupingBy(
+                    DocumentedCommand::section,
+                    LinkedHashMap::new,
+                    mapping(DocumentedCommand::text, toList())));
+    assertThat(sections).isNotEmpty();
+    return sections.entrySet().stream()
+        .map(section ->
+            dynamicTest(
+                section.getKey(),
+                () -> {
+                  boolean archive = section.getKey().startsWith(Documents.ARCHIVE_README);
+                  Shell shell = archive ? unpackedArchive() : clonedRepository();
+                  // Launchers of the clone and the archive differ, so they do not share results.
+                  Set<String> run = archive ? ConcurrentHashMap.newKeySet() : alreadyRun;
+                  try (Walkthrough walkthrough = new Walkthrough(shell, checkout, run)) {
+                    walkthrough.follow(section.getValue());
+                  } catch (AssertionError e) {
+                    throw new AssertionError(section.getKey() + ": " + e.getMessage(), e);
+                  }
+                }));
+  }
+
+  @Test
+  void everyExemptionIsStillNeeded() {
+    assertThat(NOT_RUN.keySet())
+        .allMatch(prefix -> commands().anyMatch(command -> command.text().startsWith(prefix)));
+  }
+
+  private static Stream<DocumentedCommand> commands() {
+    return Documents.forUsers().stream().map(DocumentedCommand::in).flatMap(List::stream);
+  }
+
+  /** Returns a shell in an empty directory that has the launcher and the samples of a clone. */
+  private static Shell clonedRepository() throws IOException {
+    Shell shell = new Shell(Files.createTempDirectory(scratch, "clone-"));
+    Files.createSymbolicLink(
+        shell.directory().resolve("quorate"), Documents.ROOT.resolve("quorate"));
+    Path samples = Files.createDirectory(shell.directory().resolve("samples"));
+    for (Path sample : list(Documents.ROOT.resolve("samples"))) {
+      if (!sample.endsWith("conf")) {
+        Files.createSymbolicLink(samples.resolve(sample.getFileName()), sample);
+      }
+    }
+    for (Path config : list(Documents.ROOT.resolve("samples/conf"))) {
+      shell.write("samples/conf/" + config.getFileName(), Files.readString(config));
+    }
+    return shell;
+  }
+
+  private static Shell unpackedArchive() throws IOException {
+    Shell shell = new Shell(Files.createTempDirectory(scratch, "archive-"));
+    shell.run("tar --strip-components=1 -xzf '" + Documents.ROOT + "'/cli/target/quorate-*.tar.gz");
+    shell.write(
+        "conf/quorate.conf", Files.readString(shell.directory().resolve("conf/quorate.conf")));
+    return shell;
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+}

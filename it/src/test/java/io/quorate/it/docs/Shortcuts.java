@@ -1,0 +1,54 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import java.util.regex.Pattern;
+
+/** Adds the options that make a documented command quick and keep it on this machine. */
+final class Shortcuts {
+  private static final String ONE_COMBINATION =
+      " -p batch=1 -p sessions=1 -p keys=1000 -p clients=16 -p outstanding=1";
+
+  private Shortcuts() {}
+
+  static String apply(String command) {
+    if (command.startsWith("./quorate compare")) {
+      // The sweep keeps its first value only.
+      String line = command.replaceAll("(--sweep \\w+=[^, ]+)\\S*", "$1");
+      return set(set(set(line, "--warmup", "0s"), "--duration", "1s"), "--repeat", "1");
+    }
+    if (command.startsWith("./quorate bench") && !command.matches(".* (-l|-h|--help)\\b.*")) {
+      String line = set(set(set(command, "-wi", "0"), "-i", "1"), "-r", "10ms");
+      // Other commands cover forks; --all would start one for each combination of parameters.
+      return line.contains("--all") ? line + " -f 0" + ONE_COMBINATION : line;
+    }
+    if (command.startsWith("./quorate sim") && !command.contains("--without list")) {
+      String line = command.replaceAll("--seed (\\d+)\\.\\.\\d+", "--seed $1..$1");
+      return set(line, "--minimise", "none");
+    }
+    if (command.startsWith("./quorate lab")) {
+      return command + " --no-open";
+    }
+    if (command.startsWith("./quorate s3 serve")) {
+      return set(command, "--port", "9000");
+    }
+    if (command.startsWith("./quorate s3 probe")) {
+      return set(command, "--endpoint", "http://127.0.0.1:9000") + " --quick";
+    }
+    if (command.contains("--force-members")) {
+      return command + " --yes";
+    }
+    if (command.startsWith("samples/")) {
+      return set(command, "--seconds", "1");
+    }
+    return command;
+  }
+
+  private static String set(String command, String option, String value) {
+    return command.replaceAll(" " + Pattern.quote(option) + " \\S+", "")
+        + " "
+        + option
+        + " "
+        + value;
+  }
+}
