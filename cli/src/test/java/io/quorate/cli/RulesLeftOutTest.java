@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.rule.Rule;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each rule has a story that goes wrong without it, and well with it. */
+@Tag("full")
 class RulesLeftOutTest {
   @ParameterizedTest
   @EnumSource

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has tests of its own, and many starts here.
  */
 @Timeout(300)
+@Tag("full")
 class KilledS3ReplicasTest {
   /** Longest time without progress when a leader dies. */
   private static final Duration TAKE_OVER_MAX = Duration.ofSeconds(8);

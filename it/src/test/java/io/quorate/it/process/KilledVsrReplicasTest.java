@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * samples/conf/vsr-3.conf}: killed under load, all at a time, and damaged on disk.
  */
 @Timeout(300)
+@Tag("full")
 class KilledVsrReplicasTest {
   /**
    * Longest time without progress when a primary dies. On a quiet machine it is well below 2 s; the

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One process with its log in a folder, like {@code samples/conf/s3-1.conf}. */
 @Timeout(300)
+@Tag("full")
 class LoneReplicaOnAFolderTest {
   @TempDir private static Path folder;
   private static ReplicaGroup group;

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * files, with nobody who reads its log.
  */
 @Timeout(300)
+@Tag("full")
 class OddMachinesTest {
   /** What a pipe of Linux holds. */
   private static final int PIPE_BYTES = 64 << 10;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * replicas come back without the events that they had.
  */
 @Timeout(300)
+@Tag("full")
 class WatchedReplicasTest {
   private static final String LARGE = "x".repeat(20_000);
   private static final int CHANGES = 30;
