@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class SimCommandTest {
 
   /** And {@code docs/compare.md} has what they come to. */
   @Test
+  @Tag("full")
   void theScenariosOfTheSamplesHoldOnEveryBackend() throws IOException {
     Path root = Path.of(System.getProperty("quorate.root"));
     String page = Files.readString(root.resolve("docs/compare.md"));

@@ -64,6 +64,7 @@ final class RefinementTest {
   }
 
   @Test
+  @Tag("full")
   void anAcceptanceToldBeforeTheSyncIsNotExplained() {
     assertNotExplained(
         SourceMutant.named("tell before the sync what is accepted")

@@ -64,6 +64,7 @@ final class RefinementTest {
   }
 
   @Test
+  @Tag("full")
   void anAcknowledgementBeforeTheSyncIsNotExplained() {
     assertNotExplained(
         SourceMutant.named("acknowledge before sync")

@@ -57,6 +57,7 @@ final class RefinementTest {
   }
 
   @Test
+  @Tag("full")
   void anAcknowledgementOutOfOrderIsNotExplained() {
     assertNotExplained(
         SourceMutant.named("acknowledge out of order")

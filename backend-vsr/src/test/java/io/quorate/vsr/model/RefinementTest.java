@@ -60,6 +60,7 @@ final class RefinementTest {
   }
 
   @Test
+  @Tag("full")
   void aLogChosenByLengthIsNotExplained() {
     assertNotExplained(
         SourceMutant.named("choose the log by length")

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ final class BenchmarksTest {
   }
 
   @Test
+  @Tag("full")
   void backendThatNeedsAnObjectStoreGetsTheEmbeddedServer() {
     Run run = bench("linearizableRead -p backend=s3 -p variant=grpc" + SHORT);
 
@@ -126,6 +128,7 @@ final class BenchmarksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"true", "false"})
+  @Tag("full")
   void crashedForkFailsTheRun(String failOnError) {
     Run run =
         bench(

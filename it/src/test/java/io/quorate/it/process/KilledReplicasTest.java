@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * applied twice, and the group goes on.
  */
 @Timeout(300)
+@Tag("full")
 class KilledReplicasTest {
   /**
    * Longest time without progress when a leader dies. On a quiet machine it is well below 2 s; the

@@ -74,6 +74,7 @@ final class RefusedBucketsTest {
 
   /** As after an outage of everything: whoever is there first waits for the others. */
   @Test
+  @Tag("full")
   void aNodeWaitsForAStoreThatStartsLater() throws IOException {
     int port = FreePorts.one();
     try (QuorateNode node = QuorateNode.start(config(port, true), new KvStateMachine())) {

@@ -13,10 +13,12 @@ import io.quorate.sim.Backends;
 import io.quorate.sim.Simulation;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The samples survive what the test kit does to services: a typed one, and one with effects. */
+@Tag("full")
 final class ServicesUnderFaultsTest {
 
   @ParameterizedTest
