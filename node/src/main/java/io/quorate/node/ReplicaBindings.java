@@ -89,7 +89,7 @@ final class ReplicaBindings extends PrivateModule {
   /** Binds each configured part to its own key, and returns the parts after all overrides. */
   private Provider<Plugins> bindPlugins(Provider<QuorateConfig> config) {
     Provider<Plugins> configured = bindPrivately(Plugins.class, () -> Plugins.of(config.get()));
-    bind(keys.of(Backend.class)).toProvider(() -> configured.get().backend());
+    keys.expose(binder(), Backend.class).toProvider(() -> configured.get().backend());
     keys.expose(binder(), StorageEngine.class).toProvider(() -> configured.get().storage());
     keys.expose(binder(), ObjectStorage.class).toProvider(() -> configured.get().objects());
     keys.expose(binder(), Network.class).toProvider(() -> configured.get().network());

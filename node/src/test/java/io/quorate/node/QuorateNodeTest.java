@@ -188,7 +188,6 @@ class QuorateNodeTest {
     QuorateNode node = injector.getInstance(QuorateNode.class);
 
     assertThat(node).isSameAs(injector.getInstance(QuorateNode.class));
-    assertThat(injector.getExistingBinding(Key.get(Backend.class))).isNull();
     assertThatThrownBy(node::log).isInstanceOf(Closed.class);
     assertThat(injector.getInstance(ReplicatedLog.class).openSession()).isCompletedExceptionally();
   }
@@ -204,6 +203,16 @@ class QuorateNodeTest {
 
     assertThat(Guice.createInjector(replica, own).getInstance(ReplicatedLog.class)).isSameAs(log);
     assertThat(Guice.createInjector(own, replica).getInstance(ReplicatedLog.class)).isSameAs(log);
+  }
+
+  @Test
+  void theBackendOfTheConstructorCanBeOverridden() {
+    Backend replacement = Plugins.of(config).backend();
+    Module replica =
+        Modules.override(new QuorateModule(config, new Nothing()))
+            .with(binder -> binder.bind(Backend.class).toInstance(replacement));
+
+    assertThat(Guice.createInjector(replica).getInstance(Backend.class)).isSameAs(replacement);
   }
 
   @Test
