@@ -65,7 +65,8 @@ public final class QuorateModule implements Module {
   /**
    * Creates a module for a replica of an existing state machine. {@link ReplicatedLog} can be
    * injected, and the application may also bind it itself. Unlike the {@linkplain
-   * #builder(QuorateConfig) builder}, this constructor binds no {@code TypedLog}.
+   * #builder(QuorateConfig) builder}, this constructor binds no {@code TypedLog} and no {@link
+   * Clock}; the replica uses the system clock.
    */
   public QuorateModule(QuorateConfig config, StateMachine stateMachine) {
     this(
@@ -264,11 +265,11 @@ public final class QuorateModule implements Module {
       return new QuorateModule(bindings(true));
     }
 
-    private Module bindings(boolean bindsLogs) {
+    private Module bindings(boolean bindsLogsAndClock) {
       if (stateMachine == null) {
         throw new IllegalStateException("the module has no state machine. Call stateMachine().");
       }
-      return new ReplicaBindings(configReader, keys, stateMachine, extensions, bindsLogs);
+      return new ReplicaBindings(configReader, keys, stateMachine, extensions, bindsLogsAndClock);
     }
 
     private void setStateMachine(Component<StateMachine> machine) {

@@ -30,7 +30,7 @@ final class ReplicaBindings extends PrivateModule {
   private final GroupKeys keys;
   private final Component<StateMachine> stateMachine;
   private final List<Extension<?>> extensions;
-  private final boolean bindsLogs;
+  private final boolean bindsLogsAndClock;
 
   /** An effect handler, listener, task or tracer, and how to add it to the node. */
   record Extension<T>(Component<T> component, Registration<T> registration) {
@@ -49,12 +49,12 @@ final class ReplicaBindings extends PrivateModule {
       GroupKeys keys,
       Component<StateMachine> stateMachine,
       List<Extension<?>> extensions,
-      boolean bindsLogs) {
+      boolean bindsLogsAndClock) {
     this.configReader = configReader;
     this.keys = keys;
     this.stateMachine = stateMachine;
     this.extensions = List.copyOf(extensions);
-    this.bindsLogs = bindsLogs;
+    this.bindsLogsAndClock = bindsLogsAndClock;
   }
 
   @Override
@@ -67,23 +67,27 @@ final class ReplicaBindings extends PrivateModule {
     Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
     Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
     Provider<Application> application = bindApplication(config, machine, node);
+    Provider<Clock> clock = bindsLogsAndClock ? bindClock() : SystemClock::new;
 
     // The node asks for the application only when it starts. Therefore handlers, listeners and
     // tasks can inject the node and its logs without a dependency cycle.
-    Provider<Clock> clock = getProvider(keys.of(Clock.class));
-    keys.expose(binder(), Clock.class).toInstance(new SystemClock());
     keys.expose(binder(), QuorateNode.class)
         .toProvider(
             () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
         .in(Scopes.SINGLETON);
 
-    if (bindsLogs) {
+    if (bindsLogsAndClock) {
       keys.expose(binder(), ReplicatedLog.class)
           .toProvider(() -> new LentLog(node.get()::runningLog))
           .in(Scopes.SINGLETON);
       TypedLogs.key(keys, stateMachine.key().getTypeLiteral())
           .ifPresent(key -> TypedLogs.expose(binder(), keys, key, TypedLogs.codecsOf(machine)));
     }
+  }
+
+  private Provider<Clock> bindClock() {
+    keys.expose(binder(), Clock.class).toInstance(new SystemClock());
+    return getProvider(keys.of(Clock.class));
   }
 
   /** Binds each configured part to its own key, and returns the parts after all overrides. */

@@ -19,11 +19,13 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.Clock;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.SystemClock;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DurationRange;
 import io.quorate.node.fake.FakeBackendPlugin;
@@ -213,6 +215,16 @@ class QuorateNodeTest {
             .with(binder -> binder.bind(Backend.class).toInstance(replacement));
 
     assertThat(Guice.createInjector(replica).getInstance(Backend.class)).isSameAs(replacement);
+  }
+
+  @Test
+  void theConstructorAcceptsTheApplicationsOwnBindingOfTheClock() {
+    Clock clock = new SystemClock();
+    Module own = binder -> binder.bind(Clock.class).toInstance(clock);
+
+    Injector injector = Guice.createInjector(new QuorateModule(config, new Nothing()), own);
+
+    assertThat(injector.getInstance(Clock.class)).isSameAs(clock);
   }
 
   @Test
