@@ -5,6 +5,7 @@ package io.quorate.node;
 import com.google.inject.Binder;
 import com.google.inject.Key;
 import com.google.inject.Module;
+import com.google.inject.Provider;
 import com.google.inject.util.Modules;
 import com.typesafe.config.Config;
 import io.quorate.api.Lead;
@@ -294,9 +295,9 @@ public final class QuorateModule implements Module {
     }
 
     /** Pending effects can begin before start() returns, when an injected log is not usable yet. */
-    private static EffectHandler afterStart(QuorateNode node, EffectHandler handler) {
+    private static EffectHandler afterStart(Provider<QuorateNode> node, EffectHandler handler) {
       return (payload, attempt) -> {
-        node.awaitStart();
+        node.get().awaitStart();
         return handler.handle(payload, attempt);
       };
     }

@@ -34,14 +34,14 @@ final class ReplicaBindings extends PrivateModule {
 
   /** An effect handler, listener, task or tracer, and how to add it to the node. */
   record Extension<T>(Component<T> component, Registration<T> registration) {
-    BiConsumer<NodeBuilder, QuorateNode> bind(Binder binder, int number) {
+    BiConsumer<NodeBuilder, Provider<QuorateNode>> bind(Binder binder, int number) {
       Provider<T> provider = component.bind(binder, "extension " + number);
       return (builder, node) -> registration.add(builder, provider.get(), node);
     }
   }
 
   interface Registration<T> {
-    void add(NodeBuilder builder, T extension, QuorateNode node);
+    void add(NodeBuilder builder, T extension, Provider<QuorateNode> node);
   }
 
   ReplicaBindings(
@@ -74,7 +74,7 @@ final class ReplicaBindings extends PrivateModule {
     keys.expose(binder(), QuorateNode.class)
         .toProvider(
             () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
-        .in(Scopes.SINGLETON);
+        .asEagerSingleton();
 
     if (bindsLogsAndClock) {
       keys.expose(binder(), ReplicatedLog.class)
@@ -120,17 +120,17 @@ final class ReplicaBindings extends PrivateModule {
         .in(Scopes.SINGLETON);
     Provider<StateMachineOwner> owner = getProvider(keys.of(StateMachineOwner.class));
     Provider<Injector> injector = getProvider(Injector.class);
-    List<BiConsumer<NodeBuilder, QuorateNode>> bound = new ArrayList<>();
+    List<BiConsumer<NodeBuilder, Provider<QuorateNode>>> bound = new ArrayList<>();
     for (Extension<?> extension : extensions) {
       bound.add(extension.bind(binder(), bound.size() + 1));
     }
     // Eager in every stage, so that creating the injector reports any error in the wiring.
     bind(privateKey(Application.class))
         .toProvider(() -> {
-          QuorateNode target = node.get();
+          // Must not create the node: a provision listener may start it, which needs this object.
           owner.get().requireExclusive(injector.get());
           NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
-          bound.forEach(extension -> extension.accept(builder, target));
+          bound.forEach(extension -> extension.accept(builder, node));
           return builder.application();
         })
         .asEagerSingleton();

@@ -11,6 +11,8 @@ import com.google.inject.Injector;
 import com.google.inject.Key;
 import com.google.inject.Module;
 import com.google.inject.Stage;
+import com.google.inject.matcher.Matchers;
+import com.google.inject.spi.ProvisionListener;
 import com.google.inject.util.Modules;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
@@ -225,6 +227,26 @@ class QuorateNodeTest {
     Injector injector = Guice.createInjector(new QuorateModule(config, new Nothing()), own);
 
     assertThat(injector.getInstance(Clock.class)).isSameAs(clock);
+  }
+
+  @Test
+  void aProvisionListenerCanStartTheNode() {
+    ProvisionListener starter =
+        new ProvisionListener() {
+          @Override
+          public <T> void onProvision(ProvisionInvocation<T> invocation) {
+            if (invocation.provision() instanceof QuorateNode node) {
+              node.start();
+            }
+          }
+        };
+    Module lifecycle = binder -> binder.bindListener(Matchers.any(), starter);
+    Module replica = new QuorateModule(config, new Nothing());
+
+    // The fake network refuses every port, so this error shows that start() got that far.
+    assertThatThrownBy(() -> Guice.createInjector(lifecycle, replica))
+        .hasCauseInstanceOf(StartException.class)
+        .hasMessageContaining("is in use");
   }
 
   @Test
