@@ -36,6 +36,34 @@ public record DurableState(
     Memory memory,
     long committed) {
 
+  /**
+   * Creates the state of a log that has no recorded commit position.
+   *
+   * @param headCertain false if synced entries at the end of the log may be missing
+   */
+  public DurableState(
+      byte @Nullable [] hardState,
+      LogBase base,
+      LogHead head,
+      EpochRuns epochs,
+      List<Entry> tail,
+      List<FaultySlot> faulty,
+      List<Entry> configurations,
+      @Nullable SnapshotRef snapshot,
+      boolean headCertain) {
+    this(
+        hardState,
+        base,
+        head,
+        epochs,
+        tail,
+        faulty,
+        configurations,
+        snapshot,
+        headCertain ? Memory.WHOLE : Memory.END_LOST,
+        0);
+  }
+
   /** A log without damage, of which nothing was noted: its head is the last of its tail. */
   public DurableState(
       byte @Nullable [] hardState,
@@ -54,8 +82,7 @@ public record DurableState(
         List.of(),
         configurations,
         snapshot,
-        headCertain ? Memory.WHOLE : Memory.END_LOST,
-        0);
+        headCertain);
   }
 
   /** Whether the log ends where this replica had told the others that it does. */

@@ -58,4 +58,14 @@ public enum RefusalCode {
   public Outcome outcome() {
     return outcome;
   }
+
+  /** Returns the code with this wire number, or {@link #INDETERMINATE} if the number is unknown. */
+  public static RefusalCode ofNumber(int number) {
+    for (RefusalCode code : values()) {
+      if (code.number == number) {
+        return code;
+      }
+    }
+    return INDETERMINATE;
+  }
 }

@@ -128,6 +128,11 @@ public final class SimNode implements VirtualHost.Machine {
     return cluster.isFounder(id);
   }
 
+  /** Returns true if the replica's process is paused. */
+  public boolean isPaused() {
+    return paused;
+  }
+
   /** The state machine of the running replica. */
   public @Nullable StateMachine stateMachine() {
     return stateMachine;

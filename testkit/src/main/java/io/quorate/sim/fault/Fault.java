@@ -44,6 +44,11 @@ public record Fault(
     return protocol.isEmpty() || protocol.equals(backend);
   }
 
+  /** Returns the start time plus the duration, in nanoseconds of simulated time. */
+  public long endNanos() {
+    return atNanos + forNanos;
+  }
+
   @Override
   public String toString() {
     StringBuilder line = new StringBuilder();

@@ -154,6 +154,21 @@ public enum FaultKind {
     return family;
   }
 
+  /** Returns true if the fault stays active for its duration, false if it is a single event. */
+  public boolean lasts() {
+    return switch (this) {
+      case CRASH, PAUSE, WIPE, STALL_DISK, FILL_DISK -> true;
+      case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, CUT_CLIENT, MUTE, DEAFEN, FLAP -> true;
+      case CLOG, HOLD_UP, SLOW, LOSE, DROP_KIND, DELAY -> true;
+      case STORE_OUTAGE, STORE_CUT, STORE_SLOW, STORE_THROTTLE, STORE_ERROR, STORE_LOSE -> true;
+      case STORE_LATE, STORE_CONFLICT, STORE_HOLD, STORE_FULL, STORE_DENY -> true;
+      case CRASH_WITHIN, RESTART, STEP_CLOCK, HEAL, RESET, DROP, STORE_LOSE_ANSWER -> false;
+      case FAIL_SYNC, FAIL_READ, LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> false;
+      case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT -> false;
+      case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS, WRITE, READ -> false;
+    };
+  }
+
   /** How many places it is done to, or between. */
   public int places() {
     return switch (this) {

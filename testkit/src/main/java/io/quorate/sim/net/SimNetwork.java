@@ -48,6 +48,7 @@ public final class SimNetwork {
   private final Map<NodeId, Inbound> inbounds = new TreeMap<>();
   private final LinkedHashMap<String, Integer> kindsSeen = new LinkedHashMap<>();
   private long sent;
+  private long delivered;
   private long lost;
 
   /**
@@ -95,6 +96,11 @@ public final class SimNetwork {
   /** Messages sent between replicas. */
   public long sent() {
     return sent;
+  }
+
+  /** Returns the number of messages that reached a replica, including duplicates. */
+  public long delivered() {
+    return delivered;
   }
 
   /** Messages that the network lost. */
@@ -174,6 +180,7 @@ public final class SimNetwork {
   private void arrive(NodeId from, NodeId to, Frame frame) {
     Inbound inbound = inbounds.get(to);
     if (inbound != null) {
+      delivered += frame.messages().size();
       inbound.arrive(from, frame);
     }
   }

@@ -81,6 +81,16 @@ public final class SimBucket {
     return Collections.unmodifiableSortedMap(objects);
   }
 
+  /** Returns true if a write to this key was sent, and has been neither executed nor abandoned. */
+  public boolean writeUnderWay(String key) {
+    return writersUnderWay.containsKey(key);
+  }
+
+  /** Returns the number of requests sent so far. */
+  public long requests() {
+    return requests;
+  }
+
   /** Puts something there without asking anybody, as an operator could; for stories. */
   public void plant(String key, byte @Nullable [] bytes) {
     if (bytes == null) {

@@ -71,6 +71,11 @@ public final class KvClient {
       return operation.verdict == Verdict.UNKNOWN;
     }
 
+    /** Returns true if the operation was refused and is known to have had no effect. */
+    public boolean isRefused() {
+      return operation.verdict == Verdict.REFUSED;
+    }
+
     /** What was read, or what was there before a put; 0 if absent or unknown. */
     public long value() {
       KvAnswer answer = operation.answer;

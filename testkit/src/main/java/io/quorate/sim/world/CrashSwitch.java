@@ -19,6 +19,16 @@ public final class CrashSwitch {
     }
   }
 
+  /** Returns true if a crash is scheduled and has not happened yet. */
+  public boolean armed() {
+    return callsLeft != OFF;
+  }
+
+  /** Returns true if the next call crashes the replica. */
+  public boolean cutsNextCall() {
+    return callsLeft == 1;
+  }
+
   /** From now on every call is cut: the replica is gone. */
   public void kill() {
     dead = true;

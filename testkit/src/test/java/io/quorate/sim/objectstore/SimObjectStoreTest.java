@@ -95,6 +95,20 @@ final class SimObjectStoreTest {
   }
 
   @Test
+  void countsRequestsAndTracksAWriteUntilItIsExecutedOrAbandoned() {
+    ask(new Put("executed", bytes("a")));
+    assertThat(bucket.writeUnderWay("executed")).isFalse();
+
+    bucket.holdNext(request -> true);
+    send(new Put("held", bytes("b")));
+    run(TIMEOUT / 2);
+    assertThat(bucket.writeUnderWay("held")).isTrue();
+    run(TIMEOUT);
+    assertThat(bucket.writeUnderWay("held")).isFalse();
+    assertThat(bucket.requests()).isEqualTo(2);
+  }
+
+  @Test
   void aHeldWriteDecidesNothingBeforeItIsReleased() {
     Hold hold = bucket.holdNext(request -> request.word().equals("create"));
     List<ObjectResult> held = send(new Create("slot", bytes("data")));
