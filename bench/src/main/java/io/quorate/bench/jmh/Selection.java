@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.BenchmarkList;
@@ -60,6 +61,7 @@ final class Selection {
     if (selected.isEmpty() && !lists) {
       throw new CommandLineOptionException("no benchmark matches the filter; -l lists them");
     }
+    requireKnownParameters(jmhArgs);
     sharedOnly = selected.stream().allMatch(entry -> isShared(entry.getUsername()));
     for (String variant : variants()) {
       if (!SharedBenchmark.VARIANTS.contains(variant)) {
@@ -72,6 +74,21 @@ final class Selection {
         .anyMatch(entry -> entry.getParams().orElse(Map.of()).containsKey("backend"))) {
       // Rejects unknown names and wrong settings before anything runs.
       backends().forEach(Backends::named);
+    }
+  }
+
+  /** JMH ignores a misspelled parameter and measures the default value instead. */
+  private static void requireKnownParameters(List<String> args) throws CommandLineOptionException {
+    Set<String> known = new TreeSet<>();
+    BenchmarkList.defaultList()
+        .getAll(RunMonitor.full(System.out, VerboseMode.SILENT), List.of())
+        .forEach(entry -> known.addAll(entry.getParams().orElse(Map.of()).keySet()));
+    for (int i = 1; i < args.size(); i++) {
+      String name = args.get(i).split("=", 2)[0];
+      if (args.get(i - 1).equals("-p") && !known.contains(name)) {
+        throw new CommandLineOptionException(
+            "unknown parameter '%s'; use one of %s".formatted(name, String.join(", ", known)));
+      }
     }
   }
 
