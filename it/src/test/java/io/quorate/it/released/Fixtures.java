@@ -39,4 +39,25 @@ public final class Fixtures {
   public static final class BrokenOptions {
     private BrokenOptions() {}
   }
+
+  /** Reaches each of the types below in a different way, except for {@link Unreached}. */
+  public abstract static class Root {
+    public abstract List<? extends Element[]> elements();
+
+    public abstract <T extends Bound> void accept(T value);
+
+    abstract Unreached internal();
+  }
+
+  public interface Element extends Parent {
+    Root root();
+  }
+
+  public interface Parent {}
+
+  public sealed interface Bound {}
+
+  public record Case() implements Bound {}
+
+  public interface Unreached {}
 }

@@ -47,7 +47,11 @@ class ReleasedApiTest {
       }
     });
 
-    assertThat(types).containsKeys("io.quorate.api.Session", "io.quorate.sim.scenario.Scenario");
+    assertThat(types)
+        .containsKeys(
+            "io.quorate.api.Session",
+            "io.quorate.sim.scenario.Scenario",
+            "io.quorate.sim.cluster.SimNode");
     broken.removeAll(ACCEPTED);
     assertThat(broken).as("incompatible changes since " + api).isEmpty();
   }
@@ -64,6 +68,17 @@ class ReleasedApiTest {
       }
     }
     return types;
+  }
+
+  @Test
+  void recordsEveryTypeThatPublicSignaturesReach() {
+    assertThat(Signatures.closure(List.of(Fixtures.Root.class)))
+        .containsExactly(
+            Fixtures.Bound.class,
+            Fixtures.Case.class,
+            Fixtures.Element.class,
+            Fixtures.Parent.class,
+            Fixtures.Root.class);
   }
 
   @Test

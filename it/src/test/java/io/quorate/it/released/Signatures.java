@@ -8,16 +8,23 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -42,7 +49,7 @@ final class Signatures {
   private static final Set<String> OBJECT_METHODS =
       Set.of("boolean equals(Object)", "int hashCode()", "String toString()");
 
-  /** Selects the types to record, by a prefix of their names. */
+  /** Selects types by a prefix of their names. They are recorded with every type they reach. */
   private static final Pattern PUBLIC_API =
       Pattern.compile(
           """
@@ -74,15 +81,79 @@ final class Signatures {
             .forEach(names::add);
       }
     }
-    List<String> lines = new ArrayList<>();
+    List<Class<?>> selected = new ArrayList<>();
     for (String name : names) {
-      Class<?> type = load(name);
-      if (isAccessible(type)) {
-        lines.add(name);
-        describe(type).forEach(line -> lines.add(INDENT + line));
-      }
+      selected.add(load(name));
+    }
+    List<String> lines = new ArrayList<>();
+    for (Class<?> type : closure(selected)) {
+      lines.add(type.getName());
+      describe(type).forEach(line -> lines.add(INDENT + line));
     }
     Files.write(Path.of(args[0]), lines);
+  }
+
+  /**
+   * Returns the accessible types among {@code selected} and all Quorate types that their signatures
+   * reach, directly or through other types, sorted by name.
+   */
+  static List<Class<?>> closure(Collection<Class<?>> selected) {
+    Set<Type> seen = new HashSet<>();
+    Deque<Type> pending = new ArrayDeque<>(selected);
+    List<Class<?>> reached = new ArrayList<>();
+    while (!pending.isEmpty()) {
+      Type next = pending.remove();
+      if (!seen.add(next)) {
+        continue;
+      }
+      if (!(next instanceof Class<?> type) || type.isArray()) {
+        pending.addAll(components(next));
+      } else if (isQuorate(type) && isAccessible(type)) {
+        reached.add(type);
+        pending.addAll(mentionedBy(type));
+      }
+    }
+    reached.sort(Comparator.comparing(Class::getName));
+    return reached;
+  }
+
+  /** Returns the types in the declaration of a type and in the signatures of its members. */
+  private static List<Type> mentionedBy(Class<?> type) {
+    List<Type> types = new ArrayList<>(List.of(type.getTypeParameters()));
+    types.addAll(supertypes(type));
+    if (type.isSealed()) {
+      types.addAll(List.of(type.getPermittedSubclasses()));
+    }
+    for (Member member : members(type)) {
+      if (member instanceof Field field) {
+        types.add(field.getGenericType());
+      } else if (member instanceof Executable code) {
+        types.addAll(List.of(code.getTypeParameters()));
+        types.addAll(List.of(code.getGenericParameterTypes()));
+        types.addAll(List.of(code.getGenericExceptionTypes()));
+        if (code instanceof Method method) {
+          types.add(method.getGenericReturnType());
+        }
+      }
+    }
+    return types;
+  }
+
+  /** Returns the types that an array, a generic type, a wildcard or a type variable consists of. */
+  private static List<Type> components(Type type) {
+    return switch (type) {
+      case Class<?> array -> List.of(array.getComponentType());
+      case GenericArrayType array -> List.of(array.getGenericComponentType());
+      case ParameterizedType generic ->
+          Stream.concat(
+                  Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()))
+              .toList();
+      case WildcardType wildcard ->
+          Stream.concat(Stream.of(wildcard.getUpperBounds()), Stream.of(wildcard.getLowerBounds()))
+              .toList();
+      case TypeVariable<?> variable -> List.of(variable.getBounds());
+      default -> throw new IllegalArgumentException("unknown kind of type: " + type);
+    };
   }
 
   /** Loads a class without initializing it. */
@@ -130,12 +201,11 @@ final class Signatures {
     if (subclassable) {
       lines.add(SUBCLASSABLE);
     }
-    addSupertypes(type, lines);
+    supertypes(type).forEach(supertype -> lines.add("is a subtype of " + name(supertype)));
     for (Member member : members(type)) {
       int modifiers = member.getModifiers();
       // An abstract method binds implementations wherever it is declared.
-      boolean own =
-          member.getDeclaringClass().getName().startsWith("io.quorate.") && !member.isSynthetic();
+      boolean own = isQuorate(member.getDeclaringClass()) && !member.isSynthetic();
       if (own || withJdkMembers || Modifier.isAbstract(modifiers)) {
         String signature = signature(member);
         if (!OBJECT_METHODS.contains(signature)) {
@@ -146,22 +216,25 @@ final class Signatures {
     return new TreeSet<>(lines.stream().map(String::strip).toList());
   }
 
-  private static void addSupertypes(Class<?> type, Set<String> lines) {
+  /** Returns the accessible supertypes, including indirect ones. */
+  private static List<Type> supertypes(Class<?> type) {
     List<Class<?>> raw = new ArrayList<>(List.of(type.getInterfaces()));
     List<Type> generic = new ArrayList<>(List.of(type.getGenericInterfaces()));
     if (type.getSuperclass() != null && type.getSuperclass() != Object.class) {
       raw.add(type.getSuperclass());
       generic.add(type.getGenericSuperclass());
     }
+    List<Type> supertypes = new ArrayList<>();
     for (int i = 0; i < raw.size(); i++) {
       if (isAccessible(raw.get(i))) {
-        lines.add("is a subtype of " + name(generic.get(i)));
+        supertypes.add(generic.get(i));
       }
       // The supertypes of a JDK class depend on the JDK that runs.
-      if (raw.get(i).getName().startsWith("io.quorate.")) {
-        addSupertypes(raw.get(i), lines);
+      if (isQuorate(raw.get(i))) {
+        supertypes.addAll(supertypes(raw.get(i)));
       }
     }
+    return supertypes;
   }
 
   /** Returns the public and protected members, including inherited ones. */
@@ -235,6 +308,10 @@ final class Signatures {
   /** Shortens the name of a type, to keep the recorded files small. */
   private static String name(Type type) {
     return type.getTypeName().replaceAll("\\b(java\\.lang\\.|io\\.quorate\\.)", "");
+  }
+
+  private static boolean isQuorate(Class<?> type) {
+    return type.getName().startsWith("io.quorate.");
   }
 
   private static boolean isAccessible(Class<?> type) {
