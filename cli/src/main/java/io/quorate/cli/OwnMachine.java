@@ -3,6 +3,7 @@
 package io.quorate.cli;
 
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.api.statemachine.StateMachineNames;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.File;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class OwnMachine {
     }
     try {
       String before = Files.readString(note).strip();
-      if (!before.equals(machine.name())) {
+      if (!StateMachineNames.matches(before, machine.name())) {
         throw CommandFailure.wrongUse(
             dataDirectory
                 + " is the data of "

@@ -3,6 +3,7 @@
 package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.StateMachine;
@@ -79,6 +80,19 @@ final class OwnMachineTest {
     assertThatThrownBy(() -> OwnMachine.verifySame(folder, new KvStateMachine()))
         .hasMessageContaining("is the data of example.Echo, this is")
         .hasMessageEndingWith("say --machine, as before");
+  }
+
+  @Test
+  void acceptsTheGeneratedNameThatAnEarlierReleaseStored() throws IOException {
+    StateMachine store = new KvStateMachine();
+    Path stored = folder.resolve("state-machine");
+
+    Files.writeString(stored, store.name() + "$$EnhancerByGuice$$1a2b");
+    assertThatCode(() -> OwnMachine.verifySame(folder, store)).doesNotThrowAnyException();
+
+    Files.writeString(stored, "example.Other$$EnhancerByGuice$$1a2b");
+    assertThatThrownBy(() -> OwnMachine.verifySame(folder, store))
+        .hasMessageContaining("is the data of example.Other");
   }
 
   @Test
