@@ -76,11 +76,11 @@ public final class Benchmarks {
               + e.getDescription());
       return USAGE;
     } catch (RunnerException | IOException e) {
-      String cause =
-          e.getCause() instanceof ProfilerException wrong
-              ? " " + wrong.getMessage() + " (-lprof lists the profilers)"
-              : "";
-      err.println("quorate bench: " + e.getMessage() + cause);
+      if (e.getCause() instanceof ProfilerException wrong) {
+        err.println("quorate bench: " + wrong.getMessage() + " (-lprof lists the profilers)");
+        return USAGE;
+      }
+      err.println("quorate bench: " + e.getMessage());
       return FAILED;
     }
   }

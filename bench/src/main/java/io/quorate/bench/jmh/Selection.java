@@ -70,6 +70,11 @@ final class Selection {
                 .formatted(variant, String.join(", ", SharedBenchmark.VARIANTS)));
       }
     }
+    for (String callers : given.getParameter("callers").orElse(List.of())) {
+      if (!callers.matches("[1-9]\\d{0,8}")) {
+        throw new CommandLineOptionException("callers must be a positive number, was " + callers);
+      }
+    }
     if (selected.stream()
         .anyMatch(entry -> entry.getParams().orElse(Map.of()).containsKey("backend"))) {
       // Rejects unknown names and wrong settings before anything runs.

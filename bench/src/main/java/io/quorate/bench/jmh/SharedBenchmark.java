@@ -73,9 +73,6 @@ public class SharedBenchmark {
     /** Makes all callers ready to submit. */
     @Setup
     public void start() {
-      if (callers < 1) {
-        throw new IllegalArgumentException("callers must be at least 1, was " + callers);
-      }
       completed.release(callers);
     }
 
