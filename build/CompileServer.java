@@ -20,8 +20,8 @@ import java.util.spi.ToolProvider;
  * Runs all compilations of one Maven build in one JVM, so that javac and Error Prone warm up once.
  * Maven starts it, and {@code build/javac} is its client; see ADR 0014.
  *
- * <p>A request consists of the token, one javac argument per line, and an empty line. The response
- * is the exit status of javac on one line, followed by its output.
+ * <p>A request consists of two lines: the token and an {@code @argfile} for javac. The response is
+ * the exit status of javac on one line, followed by its output.
  */
 final class CompileServer {
   private static final long STACK_BYTES = 16 << 20;
@@ -47,14 +47,13 @@ final class CompileServer {
     Path ownerOnly = Files.createTempFile(file.getParent(), "compile-server", null);
     Files.writeString(ownerOnly, address);
     Files.move(ownerOnly, file, StandardCopyOption.ATOMIC_MOVE);
-    file.toFile().deleteOnExit();
   }
 
   private static void serve(Socket client) {
     try (client) {
       var request = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
       if (TOKEN.equals(request.readLine())) {
-        String[] arguments = request.lines().takeWhile(l -> !l.isEmpty()).toArray(String[]::new);
+        String arguments = request.readLine();
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
         int status = ToolProvider.findFirst("javac").orElseThrow().run(writer, writer, arguments);
