@@ -925,14 +925,6 @@
         <test.groups.excluded>docs,slow,ceph,stock,tools,browser</test.groups.excluded>
       </properties>
     </profile>
-    <!-- Runs only the documented commands, on the distribution that was built last. -->
-    <profile>
-      <id>docs</id>
-      <properties>
-        <test.groups>docs</test.groups>
-        <test.groups.excluded/>
-      </properties>
-    </profile>
     <!-- The long tests only: hours of seeds, kill -9 loops. -->
     <profile>
       <id>soak</id>

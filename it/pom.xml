@@ -112,7 +112,7 @@
             </goals>
             <configuration>
               <target>
-                <echo level="info">Mutants and the longer runs of whole programs are a profile: mvn -Pfull verify.</echo>
+                <echo level="info">Mutants and most tests with child JVMs are a profile: mvn -Pfull verify.</echo>
                 <echo level="info">The lab and its browser tests are a profile: mvn -Plab,browser verify (needs Chromium).</echo>
               </target>
             </configuration>
@@ -123,6 +123,30 @@
   </build>
 
   <profiles>
+    <!-- Runs the documented commands after the other tests. They need the distribution and the lab. -->
+    <profile>
+      <id>docs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>docs</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>docs</groups>
+                  <excludedGroups>slow</excludedGroups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The S3 adapter on Ceph's RADOS gateway, which is installed by apt and run on loopback. Fails,
          and says why, where that cannot be had. -->
     <profile>

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Tag("docs")
 final class DocumentedCommandsTest {
-  private static final String RUN_BY_CI = ".ci/run runs these tests in an earlier step";
+  private static final String RUN_BY_CI = ".ci/run runs these tests itself";
 
   /** The commands that are not run, by prefix, each with its reason. */
   private static final Map<String, String> NOT_RUN =

@@ -67,7 +67,7 @@ final class Preconditions implements AutoCloseable {
   }
 
   private void prepareGroup(String command) throws IOException {
-    if (command.contains("admin restore")) {
+    if (command.contains("admin restore") || command.contains("--machine")) {
       replicas.stop();
     } else if (command.contains("recover --")) {
       replicas.ensureRunning(Replicas.option(command, "--config"));

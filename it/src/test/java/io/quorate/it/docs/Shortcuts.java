@@ -19,8 +19,11 @@ final class Shortcuts {
     }
     if (command.startsWith("./quorate bench") && !command.matches(".* (-l|-h|--help)\\b.*")) {
       String line = set(set(set(command, "-wi", "0"), "-i", "1"), "-r", "10ms");
-      // Other commands cover forks; --all would start one for each combination of parameters.
-      return line.contains("--all") ? line + " -f 0" + ONE_COMBINATION : line;
+      // JMH starts a JVM for each combination of parameters. Other commands cover those forks.
+      if (line.contains("--all")) {
+        return line + " -f 0" + ONE_COMBINATION;
+      }
+      return line.contains("CoreRound") ? line + " -p batch=1" : line;
     }
     if (command.startsWith("./quorate sim") && !command.contains("--without list")) {
       String line = command.replaceAll("--seed (\\d+)\\.\\.\\d+", "--seed $1..$1");
@@ -30,7 +33,7 @@ final class Shortcuts {
       return command + " --no-open";
     }
     if (command.startsWith("./quorate s3 serve")) {
-      return set(command, "--port", "9000");
+      return command.contains("--port") ? command : command + " --port 9001";
     }
     if (command.startsWith("./quorate s3 probe")) {
       return set(command, "--endpoint", "http://127.0.0.1:9000") + " --quick";
