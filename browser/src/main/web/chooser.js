@@ -7,7 +7,7 @@ const PUT_MS = 45; // docs/performance.md, S3
 const LINGER_MS = 20; // s3.linger
 const PUTS_MAX = 20; // s3.max-puts-per-second
 const S3_MOST = 19900; // docs/performance.md, S3
-const DISKS_MOST = 308000; // docs/performance.md, throughput
+const DISKS_MOST = 150000; // docs/performance.md, throughput
 const BYTES = 290; // docs/performance.md, cost of a command: sent to each follower
 
 /** What a group costs and gives; `null` for a load that it cannot take. */

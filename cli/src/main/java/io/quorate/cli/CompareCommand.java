@@ -38,11 +38,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs the same load and the same fault on every backend and prints one table. */
+/** Runs the same load and the same fault on several backends and prints one table. */
 @Command(
     name = "compare",
     description = {
-      "Runs the same load and the same fault on every backend and prints one table.",
+      "Runs the same load and the same fault on several backends and prints one table.",
       "",
       "Each contender is a group of real replicas: gRPC on loopback, a log on disk with fsync; S3"
           + " through the AWS SDK against an embedded endpoint that fsyncs. The leader is stopped"

@@ -20,10 +20,10 @@ final class Shortcuts {
     if (command.startsWith("./quorate bench") && !command.matches(".* (-l|-h|--help)\\b.*")) {
       String line = set(set(set(command, "-wi", "0"), "-i", "1"), "-r", "10ms");
       // JMH starts a JVM for each combination of parameters. Other commands cover those forks.
-      if (line.contains("--all")) {
+      if (line.contains("--all") || line.contains("|")) {
         return line + " -f 0" + ONE_COMBINATION;
       }
-      return line.contains("CoreRound") ? line + " -p batch=1" : line;
+      return line.contains("CoreRound") && !line.contains("batch=") ? line + " -p batch=1" : line;
     }
     if (command.startsWith("./quorate sim") && !command.contains("--without list")) {
       String line = command.replaceAll("--seed (\\d+)\\.\\.\\d+", "--seed $1..$1");
