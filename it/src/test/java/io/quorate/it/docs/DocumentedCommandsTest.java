@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,16 @@ final class DocumentedCommandsTest {
   void everyExemptionIsStillNeeded() {
     assertThat(NOT_RUN.keySet())
         .allMatch(prefix -> commands().anyMatch(command -> command.text().startsWith(prefix)));
+  }
+
+  /** JUnit would log a warning for each link that leaves the directory. */
+  @AfterAll
+  static void deleteLinks() throws IOException {
+    try (Stream<Path> files = Files.walk(scratch)) {
+      for (Path link : files.filter(Files::isSymbolicLink).toList()) {
+        Files.delete(link);
+      }
+    }
   }
 
   private static Stream<DocumentedCommand> commands() {

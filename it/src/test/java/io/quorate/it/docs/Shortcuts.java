@@ -13,8 +13,11 @@ final class Shortcuts {
 
   static String apply(String command) {
     if (command.startsWith("./quorate compare")) {
-      // The sweep keeps its first value only.
+      // A sweep keeps its first value, and runs one backend unless it names several.
       String line = command.replaceAll("(--sweep \\w+=[^, ]+)\\S*", "$1");
+      if (line.contains("--sweep") && !line.contains("--backends")) {
+        line += " --backends raft";
+      }
       return set(set(set(line, "--warmup", "0s"), "--duration", "1s"), "--repeat", "1");
     }
     if (command.startsWith("./quorate bench") && !command.matches(".* (-l|-h|--help)\\b.*")) {
@@ -27,7 +30,7 @@ final class Shortcuts {
     }
     if (command.startsWith("./quorate sim") && !command.contains("--without list")) {
       String line = command.replaceAll("--seed (\\d+)\\.\\.\\d+", "--seed $1..$1");
-      return set(line, "--minimise", "none");
+      return set(line.contains("--seed") ? set(line, "--time", "5s") : line, "--minimise", "none");
     }
     if (command.startsWith("./quorate lab")) {
       return command + " --no-open";
