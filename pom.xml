@@ -116,6 +116,8 @@
     <test.groups/>
     <test.groups.excluded>full,docs,slow,ceph,stock,tools,browser</test.groups.excluded>
     <test.threads>2</test.threads>
+    <!-- For the last modules, which have the machine to themselves. -->
+    <test.threads.alone>5</test.threads.alone>
     <test.heap>1g</test.heap>
     <!-- Most tests are over before the second compiler of the JVM has earned what it takes; those of
          the profile soak are not. -->
@@ -923,6 +925,7 @@
       </activation>
       <properties>
         <test.groups.excluded>docs,slow,ceph,stock,tools,browser</test.groups.excluded>
+        <test.threads.alone>3</test.threads.alone>
       </properties>
     </profile>
     <!-- The long tests only: hours of seeds, kill -9 loops. -->
@@ -932,6 +935,7 @@
         <test.groups>slow</test.groups>
         <test.groups.excluded/>
         <test.jit.level>4</test.jit.level>
+        <test.threads.alone>2</test.threads.alone>
       </properties>
     </profile>
   </profiles>

@@ -18,8 +18,7 @@
     <module.name>io.quorate.cli</module.name>
     <dist.lib>${project.basedir}/target/quorate/lib</dist.lib>
     <dist.peers>${project.basedir}/target/quorate/peers</dist.peers>
-    <!-- No other module is built beside this one. -->
-    <test.threads>3</test.threads>
+    <test.threads>${test.threads.alone}</test.threads>
   </properties>
 
   <dependencies>

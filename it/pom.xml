@@ -19,8 +19,7 @@
     <!-- Tests only: nothing to install or deploy. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- No other module is built beside this one. -->
-    <test.threads>3</test.threads>
+    <test.threads>${test.threads.alone}</test.threads>
   </properties>
 
   <dependencies>

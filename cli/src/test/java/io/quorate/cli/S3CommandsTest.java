@@ -11,10 +11,11 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** The probe as a command; the server runs in this process, as the command would run it. */
-@Isolated // sets system properties
+@ResourceLock(Resources.SYSTEM_PROPERTIES)
 class S3CommandsTest {
   @BeforeEach
   void credentials() {
