@@ -21,6 +21,8 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.opentelemetry.sdk.trace.samplers.SamplingResult;
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
@@ -29,6 +31,8 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.port.CommandTracer;
+import io.quorate.core.session.Nonce;
 import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -210,6 +214,19 @@ final class CommandSpansTest {
     SpanData caller = named("request").getFirst();
     assertThat(submit.getLinks()).containsExactly(LinkData.create(request.getSpanContext()));
     assertThat(caller.getLinks()).containsExactly(LinkData.create(submit.getSpanContext()));
+  }
+
+  @Test
+  void aBatchOpenedDuringItsTurnHasNoNegativeQueueTime() {
+    var command = new CommandTracer.Command(new Nonce(1, 2), 1, 1);
+    var led = new CommandTracer.Led(2_000, 1_000);
+
+    spans.applied(
+        new CommandTracer.Applied(
+            GroupId.of("orders"), NodeId.of("n1"), command, 1, 1, false, 3_000, 4_000, led));
+
+    assertThat(named("quorate.queue").getFirst().getEndEpochNanos()).isEqualTo(2_000);
+    assertThat(named("quorate.replicate").getFirst().getStartEpochNanos()).isEqualTo(2_000);
   }
 
   @Test

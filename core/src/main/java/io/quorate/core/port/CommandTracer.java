@@ -57,7 +57,12 @@ public interface CommandTracer {
    * @param takenNanos when its first command came
    * @param proposedNanos when the protocol took it
    */
-  record Led(long takenNanos, long proposedNanos) {}
+  record Led(long takenNanos, long proposedNanos) {
+    /** A turn reads the clock once, and can propose a batch that was opened after that. */
+    public Led {
+      proposedNanos = Math.max(takenNanos, proposedNanos);
+    }
+  }
 
   /**
    * Whether a command is to be traced. Depends on these numbers alone, so that everybody chooses
