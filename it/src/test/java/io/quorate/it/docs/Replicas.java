@@ -55,6 +55,12 @@ final class Replicas {
     assertThat(job.terminate()).as("%s", job).isZero();
   }
 
+  /** Waits until a replica that was removed from the group has exited with status 0. */
+  void awaitRemoved(String node) {
+    Job job = running.get(node);
+    assertThat(job.awaitExit()).as("%s", job).isZero();
+  }
+
   private String firstLine() {
     return running.values().iterator().next().line();
   }

@@ -64,6 +64,9 @@ final class Walkthrough implements AutoCloseable {
     } else if (!line.matches("\\./quorate (compare|bench)\\b.*") || alreadyRun.add(line)) {
       runToEnd(line);
     }
+    if (line.matches("\\./quorate admin (remove|replace) .*")) {
+      replicas.awaitRemoved(line.split(" ")[3]);
+    }
   }
 
   private void runMaven(String line) throws IOException {
