@@ -79,6 +79,8 @@ public final class Answer<T> extends CompletableFuture<T> {
       claim(result);
     } else if (left.complete(result)) {
       handOver();
+    } else if (unclaimed != null && left.state() != State.SUCCESS) {
+      unclaimed.accept(result); // the call timed out, or was cancelled
     }
   }
 

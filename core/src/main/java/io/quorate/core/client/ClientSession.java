@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: {@code low ≤ next ≤ low + window}; every number in {@code [low, next)} has a call
  * in the ring, answered or not; the call at {@code low} is not answered. So whatever may fail for
  * the caller's own fault does so before a number is taken.
+ *
+ * <p>A refusal describes one attempt, not the command. A command ends as {@code NOT_APPLIED} only
+ * if every attempt was refused and no ticket exists. That check and the decision never to send it
+ * again are made in one critical section.
  */
 final class ClientSession implements Session {
   private static final int SILENCES_MAX = 2;
@@ -79,6 +83,15 @@ final class ClientSession implements Session {
     /** Not to be sent yet, nor what follows: its ticket is being kept. */
     private boolean held;
 
+    /** Whether a ticket was issued, with which another client can submit it at any time. */
+    private boolean ticketed;
+
+    /** Whether the session stopped sending it without learning that it was applied. */
+    private boolean abandoned;
+
+    /** Permanent refusals that did not end the call because its outcome was unknown. */
+    private int rejections;
+
     private long sequence;
     private @Nullable Refusal last;
 
@@ -90,16 +103,29 @@ final class ClientSession implements Session {
       this.caller = tracer == null ? null : tracer.caller();
     }
 
-    /** Given up before any replica could log it: a number that the group has to step over. */
+    /** Given up: a number that the group has to step over. */
     boolean isGap() {
-      return answered && openSends == 0;
+      return abandoned || (answered && openSends == 0);
+    }
+
+    /** Returns true if the command may have been applied, or still may be. */
+    boolean mayApply() {
+      return openSends > 0 || ticketed;
+    }
+
+    /** Returns the error for a refusal that ends the call. */
+    ConsensusException errorOf(Refusal refusal) {
+      if (!mayApply()) {
+        return Errors.ofCommand(refusal);
+      }
+      return openSends > 0 ? Errors.afterOpenAttempt(refusal) : Errors.withTicket(refusal);
     }
 
     /** What is known when there is no more time to wait. */
     Refusal verdict(RefusalCode ofUnsent, String why) {
       Refusal refusal = last;
       return Refusal.of(
-          openSends > 0 ? RefusalCode.INDETERMINATE : ofUnsent,
+          mayApply() ? RefusalCode.INDETERMINATE : ofUnsent,
           why + (refusal == null ? "" : "; last refusal: " + refusal.text()));
     }
   }
@@ -282,6 +308,7 @@ final class ClientSession implements Session {
     long now = clock.now().monotonicNanos();
     Call call = new Call(command, options, now + client.timeoutNanos());
     call.held = true;
+    call.ticketed = true;
     CompletableFuture<Receipt> answer = submit(call, now);
     if (answer != call.answer) {
       return answer; // refused: it has no number
@@ -428,33 +455,47 @@ final class ClientSession implements Session {
 
   private void answered(
       long sequence, @Nullable Receipt receipt, @Nullable ConsensusException failure) {
-    Answer<Receipt> answer;
-    Attempt sentTo = null;
+    Call call;
+    Attempt sentTo;
     synchronized (this) {
-      Call call = callAt(sequence);
+      call = callAt(sequence);
       if (call == null || call.answered) {
         return; // a repeated answer: the command was sent more than once
       }
-      call.answered = true;
-      if (call.counted) {
-        sentBytes -= call.command.length;
-      }
-      answer = call.answer;
-      progressNanos = clock.now().monotonicNanos();
-      silences = 0;
-      backoff.reset();
-      moveUp();
-      if (unsent < next && sendWaiting(progressNanos)) {
-        sentTo = attempt;
-      }
+      sentTo = retire(call);
     }
+    complete(call, sentTo, receipt, failure);
+  }
+
+  /**
+   * Takes a call out of the window, so that it is never sent again. The caller holds the lock.
+   *
+   * @return the attempt to flush if this let later commands leave, otherwise null
+   */
+  private @Nullable Attempt retire(Call call) {
+    call.answered = true;
+    if (call.counted) {
+      sentBytes -= call.command.length;
+    }
+    progressNanos = clock.now().monotonicNanos();
+    silences = 0;
+    backoff.reset();
+    moveUp();
+    return unsent < next && sendWaiting(progressNanos) ? attempt : null;
+  }
+
+  private static void complete(
+      Call call,
+      @Nullable Attempt sentTo,
+      @Nullable Receipt receipt,
+      @Nullable ConsensusException failure) {
     if (sentTo != null) {
       sentTo.gateway.flush();
     }
     if (receipt != null) {
-      answer.done(receipt);
+      call.answer.done(receipt);
     } else if (failure != null) {
-      answer.failed(failure);
+      call.answer.failed(failure);
     }
   }
 
@@ -482,24 +523,54 @@ final class ClientSession implements Session {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> {
         answered(sequence, null, Errors.ofCommand(refusal));
       }
-      case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> {
-        // Never logged, and never will be. Later commands say so with their lower bound, which lets
-        // the group step over the number.
-        answered(sequence, null, Errors.ofCommand(refusal));
-        resendAfter(from, 0);
-      }
-      case SESSION_EXPIRED -> end(sequence, refusal);
-      case NOT_LEADER, NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED -> {
-        boolean current;
-        synchronized (this) {
-          current = from == attempt;
-        }
-        boolean known = current && client.route().leave(from.node, refusal);
-        boolean atOnce = known && refusal.code() == RefusalCode.NOT_LEADER;
-        resendAfter(from, atOnce ? 0 : NOBODY_LEADS);
-      }
+      case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> onRejected(from, sequence, refusal);
+      case SESSION_EXPIRED -> end(refusal);
+      case NOT_LEADER, NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
+          leave(from, refusal);
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT -> resendAfter(from, BACK_OFF);
     }
+  }
+
+  /**
+   * Handles a refusal that this replica would repeat. Limits and access rules can differ between
+   * replicas, so while another attempt is open the others are asked for the result. After one
+   * refusal per replica the command is given up, because it would block its session for ever. Later
+   * commands acknowledge its number, which lets the group step over it.
+   */
+  private void onRejected(Attempt from, long sequence, Refusal refusal) {
+    int replicas = client.route().nodes().size();
+    Call call;
+    ConsensusException failure = null;
+    Attempt sentTo = null;
+    synchronized (this) {
+      call = callAt(sequence);
+      if (call == null || call.answered) {
+        call = null;
+      } else if (call.openSends == 0 || ++call.rejections >= replicas) {
+        failure = call.errorOf(refusal);
+        call.abandoned = true;
+        sentTo = retire(call);
+      }
+    }
+    if (call == null) {
+      resendAfter(from, 0);
+    } else if (failure == null) {
+      leave(from, refusal);
+    } else {
+      complete(call, sentTo, null, failure);
+      resendAfter(from, 0);
+    }
+  }
+
+  /** Sends the window to another replica. */
+  private void leave(Attempt from, Refusal refusal) {
+    boolean current;
+    synchronized (this) {
+      current = from == attempt;
+    }
+    boolean known = current && client.route().leave(from.node, refusal);
+    boolean atOnce = known && refusal.code() == RefusalCode.NOT_LEADER;
+    resendAfter(from, atOnce ? 0 : NOBODY_LEADS);
   }
 
   /**
@@ -523,14 +594,12 @@ final class ClientSession implements Session {
     client.wake();
   }
 
-  private void end(long sequence, Refusal refusal) {
+  private void end(Refusal refusal) {
     List<Call> calls = new ArrayList<>();
     List<Call> unnumbered;
-    Call refused;
     synchronized (this) {
       unnumbered = List.copyOf(behind);
       behind.clear();
-      refused = callAt(sequence);
       if (expired == null) {
         expired = refusal;
       }
@@ -546,12 +615,11 @@ final class ClientSession implements Session {
     for (Call call : calls) {
       call.answer.failed(
           Errors.ofCommand(
-              call == refused
-                      && call.openSends == 0 // else an earlier sending may have been applied
-                  ? refusal
-                  : Refusal.of(
+              call.mayApply()
+                  ? Refusal.of(
                       RefusalCode.INDETERMINATE,
-                      "session " + id + " expired while the command was in flight")));
+                      "session " + id + " expired while the command was in flight")
+                  : refusal));
     }
     for (Call call : unnumbered) {
       call.answer.failed(Errors.ofCommand(refusal));
@@ -695,7 +763,8 @@ final class ClientSession implements Session {
   /** The caller's patience is over. */
   private void expire(long sequence) {
     Call call;
-    Refusal refusal;
+    ConsensusException failure;
+    Attempt sentTo = null;
     synchronized (this) {
       call = callAt(sequence);
       if (call == null || call.answered) {
@@ -703,20 +772,21 @@ final class ClientSession implements Session {
       }
       Refusal known = call.last;
       if (call.openSends == 0) {
-        refusal = known == null ? call.verdict(RefusalCode.NOT_READY, "not sent in time") : known;
+        failure =
+            call.errorOf(
+                known == null ? Refusal.of(RefusalCode.NOT_READY, "not sent in time") : known);
+        sentTo = retire(call);
       } else {
         // It stays in the window and is retried: only so does the session learn what became of it.
-        refusal =
-            call.verdict(RefusalCode.INDETERMINATE, "no answer in time; it is still being retried");
+        failure =
+            Errors.ofCommand(
+                call.verdict(
+                    RefusalCode.INDETERMINATE, "no answer in time; it is still being retried"));
         call.late = true;
         call.command = call.command.clone(); // the caller may use the array again
       }
     }
-    if (refusal.code() == RefusalCode.INDETERMINATE) {
-      call.answer.failed(Errors.ofCommand(refusal));
-    } else {
-      answered(sequence, null, Errors.ofCommand(refusal)); // surely not applied, nor sent again
-    }
+    complete(call, sentTo, null, failure);
   }
 
   synchronized boolean ended() {

@@ -34,11 +34,21 @@ final class Errors {
   /** Of a command that may have been applied long ago, whatever became of this attempt. */
   static ConsensusException ofRepetition(Refusal refusal) {
     return switch (refusal.code()) {
-      case COMMAND_FAILED, RESULT_DROPPED -> ofCommand(refusal);
-      case STALE_SEQUENCE ->
-          unknown("its client had an answer, since it went on with later commands of the session");
+      case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> ofCommand(refusal);
       default -> unknown(refusal.text());
     };
+  }
+
+  /** Returns the error for a refused retry of a command that an earlier attempt may apply. */
+  static ConsensusException afterOpenAttempt(Refusal refusal) {
+    return new Indeterminate(
+        "one attempt got no answer and may be applied; another was refused: " + refusal.text());
+  }
+
+  /** Returns the error for a refused command that its ticket can still apply. */
+  static ConsensusException withTicket(Refusal refusal) {
+    return new Indeterminate(
+        "the command is applied only if its ticket is or was repeated: " + refusal.text());
   }
 
   /** Nothing tells any more whether an earlier process had its command applied. */
@@ -50,7 +60,10 @@ final class Errors {
     String text = refusal.text();
     return switch (refusal.code()) {
       case COMMAND_FAILED -> new CommandFailed(text);
-      case RESULT_DROPPED, STALE_SEQUENCE -> new ResultDropped(text);
+      case RESULT_DROPPED -> new ResultDropped(text);
+      // The replica's text is not used: earlier releases claim that the command was answered.
+      case STALE_SEQUENCE ->
+          unknown("its session went on with later commands, and either applied or skipped it");
       case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);

@@ -5,6 +5,7 @@ package io.quorate.core.client;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -55,6 +56,10 @@ final class OneShot<T> implements ReplySink {
   private long attempt;
   private @Nullable NodeId asked;
   private boolean ended;
+
+  /** Set together with the verdict of {@link #giveUp}, so that no attempt starts after it. */
+  private boolean givenUp;
+
   private boolean inFlight;
   private int silences;
   private boolean maybeApplied;
@@ -96,7 +101,7 @@ final class OneShot<T> implements ReplySink {
     NodeId node = kind == Kind.READ_ANYWHERE ? client.nearest() : client.route().current();
     long number;
     synchronized (this) {
-      if (isOver()) {
+      if (givenUp || isOver()) {
         return;
       }
       number = ++attempt;
@@ -167,6 +172,7 @@ final class OneShot<T> implements ReplySink {
 
   private void retry(long tag, Refusal refusal, long leastPause) {
     boolean elsewhere = true;
+    boolean otherAttemptOpen;
     long pause;
     synchronized (this) {
       if (tag != attempt || isOver()) {
@@ -174,6 +180,7 @@ final class OneShot<T> implements ReplySink {
       }
       attempt++; // what this attempt still brings is not waited for
       inFlight = false;
+      otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
       pause = leastPause + (leaves(refusal.code()) ? backoff.whileNobodyLeads() : backoff.next());
       NodeId node = asked;
@@ -186,7 +193,11 @@ final class OneShot<T> implements ReplySink {
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
     if (once || !retryable(refusal.code())) {
-      answer.failed(errorOf(refusal));
+      boolean unknown =
+          otherAttemptOpen
+              && kind == Kind.COMMAND
+              && refusal.code().outcome() == Outcome.NOT_APPLIED;
+      answer.failed(unknown ? Errors.afterOpenAttempt(refusal) : errorOf(refusal));
       return;
     }
     boolean atOnce = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;
@@ -212,6 +223,7 @@ final class OneShot<T> implements ReplySink {
   void giveUp(String why) {
     Refusal verdict;
     synchronized (this) {
+      givenUp = true;
       Refusal refusal = last;
       verdict =
           inFlight || maybeApplied || refusal == null

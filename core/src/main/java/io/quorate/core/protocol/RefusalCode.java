@@ -10,8 +10,11 @@ public enum RefusalCode {
   COMMAND_FAILED(1, Outcome.APPLIED),
   /** Applied earlier; the result is gone. */
   RESULT_DROPPED(2, Outcome.APPLIED),
-  /** The sequence number was acknowledged by the client itself: applied earlier. */
-  STALE_SEQUENCE(3, Outcome.APPLIED),
+  /**
+   * A later command acknowledged the sequence number. The command was applied or skipped: the
+   * session table does not record which.
+   */
+  STALE_SEQUENCE(3, Outcome.INDETERMINATE),
   /** Another replica leads. */
   NOT_LEADER(4, Outcome.NOT_APPLIED),
   /** A limit was hit before anything was logged. */
@@ -54,7 +57,7 @@ public enum RefusalCode {
     return number;
   }
 
-  /** What it means for the command. */
+  /** Returns what it means for this attempt. Another attempt may still apply the command. */
   public Outcome outcome() {
     return outcome;
   }
