@@ -31,6 +31,17 @@ public interface GatewayDirectory extends AutoCloseable {
   /** A client is at work: may find out who the replicas are by now; returns at once. */
   default void lookAround() {}
 
+  /**
+   * Keeps the list of replicas current, even if the client is idle or only watches: once all the
+   * replicas that it knows are replaced, there is none left to ask. Returns at once.
+   *
+   * @return nanoseconds until it must be called again, or {@link Long#MAX_VALUE} if a call with the
+   *     client's next activity is soon enough
+   */
+  default long followMembers() {
+    return Long.MAX_VALUE;
+  }
+
   /** Ends all connections. */
   @Override
   void close();

@@ -465,7 +465,8 @@ public final class LogClient implements ReplicatedLog, Actor {
         call.send(now.monotonicNanos());
       }
     }
-    long next = Long.MAX_VALUE;
+    long followNanos = directory.followMembers();
+    long next = followNanos == Long.MAX_VALUE ? followNanos : now.monotonicNanos() + followNanos;
     List<ClientSession> ended = new ArrayList<>();
     for (ClientSession session : live) {
       next = Math.min(next, turn(session, now));

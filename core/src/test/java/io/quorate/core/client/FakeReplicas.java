@@ -141,6 +141,9 @@ final class FakeReplicas implements GatewayDirectory {
 
   private final Map<NodeId, Fake> fakes = new LinkedHashMap<>();
 
+  /** The result of {@link #followMembers}. */
+  long followNanos = Long.MAX_VALUE;
+
   FakeReplicas(String... names) {
     for (String name : names) {
       fakes.put(NodeId.of(name), new Fake());
@@ -170,6 +173,11 @@ final class FakeReplicas implements GatewayDirectory {
   @Override
   public Gateway gateway(NodeId node) {
     return at(node.value());
+  }
+
+  @Override
+  public long followMembers() {
+    return followNanos;
   }
 
   @Override

@@ -711,6 +711,13 @@ class LogClientTest {
         .hasCauseInstanceOf(Closed.class);
   }
 
+  @Test
+  void anIdleClientWakesUpToFollowMembershipChanges() {
+    assertThat(client.turn(host.now())).isEqualTo(Long.MAX_VALUE);
+    replicas.followNanos = 5_000;
+    assertThat(client.turn(host.now())).isEqualTo(host.now().monotonicNanos() + 5_000);
+  }
+
   private Session open(long id) {
     return open(id, SessionOptions.DEFAULT);
   }
