@@ -87,12 +87,16 @@ final class WaitingCalls {
     return Long.MAX_VALUE;
   }
 
+  /**
+   * Ends all calls because the replica stops. The protocol has already started on the admin
+   * requests, so the group may still complete them.
+   */
   void refuseAll(Refusal why) {
     for (long readId : List.copyOf(reads.keySet())) {
       refuseReads(readId, why);
     }
     for (long requestId : List.copyOf(admins.keySet())) {
-      refuseAdmin(requestId, why);
+      refuseAdmin(requestId, Refusal.of(RefusalCode.INDETERMINATE, why.text()));
     }
   }
 
