@@ -80,7 +80,10 @@ final class Bank implements AutoCloseable {
     return random.nextInt(6);
   }
 
-  /** Answers with the status in the path; after {@code later/SECONDS} well at the second time. */
+  /**
+   * Answers with the status in the path. {@code STATUS/NEXT} redirects to {@code NEXT}, and {@code
+   * later/SECONDS} succeeds at the second request.
+   */
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       String[] path = exchange.getRequestURI().getPath().split("/");
@@ -91,6 +94,9 @@ final class Bank implements AutoCloseable {
         status = asked.size() > 1 ? 200 : 429;
       } else {
         status = Integer.parseInt(path[2]);
+        if (path.length > 3) {
+          exchange.getResponseHeaders().add("Location", "/answers/" + path[3]);
+        }
       }
       byte[] body = Orders.bytes("because\nof this");
       exchange.sendResponseHeaders(status, body.length);

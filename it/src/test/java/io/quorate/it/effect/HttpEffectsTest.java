@@ -2,6 +2,7 @@
 
 package io.quorate.it.effect;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import io.quorate.api.effect.GivenUp;
 import io.quorate.node.effect.HttpEffects;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.net.http.HttpClient.Redirect;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -65,11 +67,61 @@ class HttpEffectsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {301, 400, 401, 403, 404, 422})
+  @ValueSource(ints = {400, 402, 410, 412, 422})
   void whatIsRefusedIsGivenUp(int status) {
     assertThatThrownBy(() -> answer(status + ""))
         .isInstanceOf(GivenUp.class)
         .hasMessageEndingWith(status + " because of this");
+  }
+
+  /** An earlier attempt may have made the charge, and these answers do not say. */
+  @ParameterizedTest
+  @ValueSource(ints = {301, 302, 303, 307, 308, 401, 403, 404, 405, 407, 413, 421, 431, 499})
+  void anAnswerThatIsNoVerdictNeverReachesOnRefused(int status) {
+    assertThatThrownBy(() -> verdictOf(charges(client, status + "")))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("neither a success nor a refusal: " + status);
+  }
+
+  @Test
+  void usersChooseWhichStatusesAreVerdicts() throws Exception {
+    assertThat(verdictOf(charges(client, "404").refusedOn(402, 404))).isEqualTo("declined");
+    assertThat(verdictOf(charges(client, "303").doneOn(303))).isEqualTo("paid");
+    assertThatThrownBy(() -> verdictOf(charges(client, "400").refusedOn(402)))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aStatusHasOneMeaning() {
+    HttpEffects charges = charges(client, "200");
+    assertThatThrownBy(() -> charges.refusedOn(204)).hasMessageContaining("from 300 to 599");
+    assertThatThrownBy(() -> charges.doneOn(410)).hasMessageContaining("both done and refused");
+  }
+
+  @Test
+  void theAnswerToAGetAfterARedirectIsNoVerdict() throws Exception {
+    try (HttpClient follows = HttpClient.newBuilder().followRedirects(Redirect.NORMAL).build()) {
+      assertThat(verdictOf(charges(follows, "303/200"))).isEqualTo("paid");
+      assertThat(verdictOf(charges(follows, "307/402"))).isEqualTo("declined");
+      assertThat(verdictOf(charges(follows, "302/200").doneOn(302))).isEqualTo("paid");
+      assertThatThrownBy(() -> verdictOf(charges(follows, "303/410")))
+          .hasMessageContaining("redirected (303) to a GET, which returned 410");
+      assertThatThrownBy(() -> verdictOf(charges(follows, "302/200")))
+          .hasMessageContaining("redirected (302) to a GET, which returned 200");
+    }
+  }
+
+  private HttpEffects charges(HttpClient through, String path) {
+    return HttpEffects.by(
+            through,
+            (order, attempt) ->
+                HttpRequest.newBuilder(bank.at("/answers/" + path)).POST(BodyPublishers.noBody()))
+        .onDone((order, answer) -> Orders.bytes("paid"))
+        .onRefused((order, answer) -> Orders.bytes("declined"));
+  }
+
+  private static String verdictOf(HttpEffects charges) throws Exception {
+    return Orders.text(requireNonNull(charges.handle(new byte[0], Orders.attempt("shop/1.0", 7))));
   }
 
   @Test

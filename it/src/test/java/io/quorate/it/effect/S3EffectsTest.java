@@ -11,6 +11,8 @@ import io.quorate.s3.endpoint.Faults;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,11 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 @Timeout(60)
 class S3EffectsTest {
@@ -77,6 +83,45 @@ class S3EffectsTest {
     endpoint.setFaults(Faults.NONE);
     assertThat(endpoint.objectsNow()).hasSize(ORDERS);
     assertThat(stored("o7")).isEqualTo("o7");
+  }
+
+  @Test
+  void anAttemptFindsItsOwnEncryptedObjectBehindAProxyThatCapitalizesHeaders() throws Exception {
+    S3AsyncClient store =
+        new S3AsyncClient() {
+          @Override
+          public CompletableFuture<PutObjectResponse> putObject(
+              PutObjectRequest request, AsyncRequestBody body) {
+            return CompletableFuture.failedFuture(S3Exception.builder().statusCode(412).build());
+          }
+
+          @Override
+          public CompletableFuture<HeadObjectResponse> headObject(HeadObjectRequest request) {
+            if (!"made-up".equals(request.sseCustomerKey())) {
+              return CompletableFuture.failedFuture(S3Exception.builder().statusCode(400).build());
+            }
+            return CompletableFuture.completedFuture(
+                HeadObjectResponse.builder()
+                    .metadata(Map.of("Quorate-Effect", "shop/1.0"))
+                    .build());
+          }
+
+          @Override
+          public String serviceName() {
+            return SERVICE_NAME;
+          }
+
+          @Override
+          public void close() {}
+        };
+    PutObjectRequest encrypted = request("o1").toBuilder().sseCustomerKey("made-up").build();
+    S3Effects receipts =
+        S3Effects.by(store, order -> new S3Effects.NewObject(encrypted, order))
+            .onDone(order -> order);
+
+    assertThat(receipts.handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 1)))
+        .asString()
+        .isEqualTo("o1");
   }
 
   @Test

@@ -12,6 +12,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,18 +39,31 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  * <caption>What answers mean</caption>
- * <tr><td>2xx</td><td>done</td></tr>
- * <tr><td>408, 409, 425, 429, 5xx, none</td><td>tried again; 409 says that the receiver is still at
- * an earlier attempt. After {@code Retry-After} in seconds if the time of the attempt allows it, else
- * after the pause of the effect's options</td></tr>
- * <tr><td>any other</td><td>refused: a dead letter, or what {@link #onRefused} makes of it</td></tr>
+ * <tr><td>2xx, and those of {@link #doneOn}</td><td>done</td></tr>
+ * <tr><td>400, 402, 410, 412, 422, or those of {@link #refusedOn}</td><td>refused: a dead letter,
+ * or what {@link #onRefused} makes of it</td></tr>
+ * <tr><td>any other, or none</td><td>unknown, so it is tried again: after {@code Retry-After} in
+ * seconds if the time of the attempt allows it, else after the pause of the effect's options. After
+ * the last attempt it is a dead letter</td></tr>
  * </table>
+ *
+ * <p>A refusal must be the receiver's verdict on the idempotency key, because an earlier attempt
+ * may have been executed. Statuses such as 401, 404 and redirects are not: proxies and
+ * authentication send them without looking at the key.
+ *
+ * <p>If the client follows a redirect that changes the method to GET, the answer is about another
+ * resource. It is never a refusal, and counts as done only after a 303 (See Other) or a status of
+ * {@link #doneOn}.
  */
 public final class HttpEffects implements EffectHandler {
   /** The header that carries the fence. */
   public static final String FENCE = "Fencing-Token";
 
   private static final int SAID_BYTES_MAX = 160;
+  private static final int SEE_OTHER = 303;
+
+  /** Statuses that describe the request itself, not the route to the receiver or its condition. */
+  private static final Set<Integer> DEFAULT_REFUSALS = Set.of(400, 402, 410, 412, 422);
 
   /** Makes the request of an effect; must make the same one for every attempt. */
   @FunctionalInterface
@@ -70,12 +86,30 @@ public final class HttpEffects implements EffectHandler {
   private final Requests requests;
   private final Answers done;
   private final Answers refused;
+  private final Set<Integer> doneStatuses;
+  private final Set<Integer> refusedStatuses;
 
-  private HttpEffects(HttpClient client, Requests requests, Answers done, Answers refused) {
+  private HttpEffects(
+      HttpClient client,
+      Requests requests,
+      Answers done,
+      Answers refused,
+      Set<Integer> doneStatuses,
+      Set<Integer> refusedStatuses) {
     this.client = Objects.requireNonNull(client, "client");
     this.requests = Objects.requireNonNull(requests, "requests");
     this.done = Objects.requireNonNull(done, "done");
     this.refused = Objects.requireNonNull(refused, "refused");
+    this.doneStatuses = doneStatuses;
+    this.refusedStatuses = refusedStatuses;
+    for (int status : doneStatuses) {
+      if (refusedStatuses.contains(status)) {
+        throw new IllegalArgumentException(
+            "status "
+                + status
+                + " cannot mean both done and refused: call refusedOn without it, then doneOn");
+      }
+    }
   }
 
   /** Sends these requests; the state machine is told nothing. */
@@ -86,17 +120,52 @@ public final class HttpEffects implements EffectHandler {
         (payload, answer) -> null,
         (payload, answer) -> {
           throw new GivenUp("the receiver refused it: " + said(answer));
-        });
+        },
+        Set.of(),
+        DEFAULT_REFUSALS);
   }
 
   /** The same, which tells the state machine of what was done. */
   public HttpEffects onDone(Answers answers) {
-    return new HttpEffects(client, requests, answers, refused);
+    return new HttpEffects(client, requests, answers, refused, doneStatuses, refusedStatuses);
   }
 
   /** The same, which tells the state machine of what was refused, instead of a dead letter. */
   public HttpEffects onRefused(Answers answers) {
-    return new HttpEffects(client, requests, done, answers);
+    return new HttpEffects(client, requests, done, answers, doneStatuses, refusedStatuses);
+  }
+
+  /**
+   * Returns a copy that treats these statuses as done, in addition to 2xx.
+   *
+   * @param statuses 300 to 599, such as 303 for a receiver that redirects to the result
+   * @throws IllegalArgumentException if a status is out of range, or is a refusal
+   */
+  public HttpEffects doneOn(int... statuses) {
+    return new HttpEffects(client, requests, done, refused, setOf(statuses), refusedStatuses);
+  }
+
+  /**
+   * Returns a copy that treats exactly these statuses as refusals. List only those that prove that
+   * no request with this idempotency key was or will be executed.
+   *
+   * @param statuses 300 to 599; they replace the defaults
+   * @throws IllegalArgumentException if a status is out of range, or counts as done
+   */
+  public HttpEffects refusedOn(int... statuses) {
+    return new HttpEffects(client, requests, done, refused, doneStatuses, setOf(statuses));
+  }
+
+  private static Set<Integer> setOf(int[] statuses) {
+    Set<Integer> set = new TreeSet<>();
+    for (int status : statuses) {
+      if (status < 300 || status > 599) {
+        throw new IllegalArgumentException(
+            "a status must be from 300 to 599, was " + status + "; 2xx always means done");
+      }
+      set.add(status);
+    }
+    return set;
   }
 
   @Override
@@ -111,25 +180,42 @@ public final class HttpEffects implements EffectHandler {
     while (true) {
       HttpResponse<byte[]> answer = client.send(request, BodyHandlers.ofByteArray());
       int status = answer.statusCode();
-      if (status / 100 == 2) {
+      if (!answer.request().method().equals(request.method())) {
+        return afterRedirect(payload, answer);
+      }
+      if (status / 100 == 2 || doneStatuses.contains(status)) {
         return done.command(payload, answer);
       }
-      if (!isForNow(status)) {
+      if (refusedStatuses.contains(status)) {
         return refused.command(payload, answer);
       }
       long pauseNanos = TimeUnit.SECONDS.toNanos(retryAfterSeconds(answer));
       if (pauseNanos <= 0 || pauseNanos >= deadlineNanos - System.nanoTime()) {
-        throw new IOException("the receiver cannot do it now: " + said(answer));
+        throw new IOException("the answer is neither a success nor a refusal: " + said(answer));
       }
       TimeUnit.NANOSECONDS.sleep(pauseNanos);
     }
   }
 
-  private static boolean isForNow(int status) {
-    return switch (status) {
-      case 408, 409, 425, 429 -> true;
-      default -> status >= 500;
-    };
+  /** Handles the answer to a GET that a redirect made of the request. It may be a login page. */
+  private byte @Nullable [] afterRedirect(byte[] payload, HttpResponse<byte[]> answer)
+      throws Exception {
+    int redirect = statusThatChangedTheMethod(answer);
+    if (answer.statusCode() / 100 == 2
+        && (redirect == SEE_OTHER || doneStatuses.contains(redirect))) {
+      return done.command(payload, answer);
+    }
+    throw new IOException(
+        "the request was redirected (" + redirect + ") to a GET, which returned " + said(answer));
+  }
+
+  private static int statusThatChangedTheMethod(HttpResponse<byte[]> answer) {
+    String method = answer.request().method();
+    Optional<HttpResponse<byte[]>> earlier = answer.previousResponse();
+    while (earlier.isPresent() && earlier.get().request().method().equals(method)) {
+      earlier = earlier.get().previousResponse();
+    }
+    return earlier.map(HttpResponse::statusCode).orElse(0);
   }
 
   /** 0 if it is not there, or a date. */

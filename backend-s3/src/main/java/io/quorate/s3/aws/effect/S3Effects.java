@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -90,11 +92,14 @@ public final class S3Effects implements EffectHandler {
   private void findOwn(PutObjectRequest wanted, String effect) throws Exception {
     HeadObjectResponse there;
     try {
-      there = await(client.headObject(head -> head.bucket(wanted.bucket()).key(wanted.key())));
+      there = await(client.headObject(headOf(wanted)));
     } catch (S3Exception e) {
       throw new IOException("what was there before cannot be looked at: " + e.getMessage(), e);
     }
-    String creator = there.metadata().get(EFFECT);
+    // Metadata travels in HTTP headers, and a proxy may change the case of their names.
+    Map<String, String> metadata = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    metadata.putAll(there.metadata());
+    String creator = metadata.get(EFFECT);
     if (!effect.equals(creator)) {
       throw new GivenUp(
           "%s in bucket %s is there already, by %s: move it away, or leave the effect"
@@ -103,6 +108,19 @@ public final class S3Effects implements EffectHandler {
                   wanted.bucket(),
                   creator == null ? "somebody else" : "the effect " + creator));
     }
+  }
+
+  /** Returns a HEAD request with the parameters that access to the object may require. */
+  private static HeadObjectRequest headOf(PutObjectRequest put) {
+    return HeadObjectRequest.builder()
+        .bucket(put.bucket())
+        .key(put.key())
+        .expectedBucketOwner(put.expectedBucketOwner())
+        .requestPayer(put.requestPayerAsString())
+        .sseCustomerAlgorithm(put.sseCustomerAlgorithm())
+        .sseCustomerKey(put.sseCustomerKey())
+        .sseCustomerKeyMD5(put.sseCustomerKeyMD5())
+        .build();
   }
 
   private static <T> T await(CompletableFuture<T> call) throws Exception {
