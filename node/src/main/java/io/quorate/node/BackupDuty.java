@@ -4,8 +4,11 @@ package io.quorate.node;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.Lead;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.metrics.BackupHealth;
+import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
+import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.plugin.BackupStore;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Has the leader see to the group's backups: whenever the newest one is old enough, another is
  * taken, and the oldest go. What there is, and how old, is read where they are kept, so that the
- * next leader goes on where this one ended.
+ * next leader goes on where this one ended. Only backups with this group's id count or are deleted.
  */
 final class BackupDuty implements Lead.Duty {
   private static final Logger LOG = LoggerFactory.getLogger(BackupDuty.class);
@@ -34,6 +38,7 @@ final class BackupDuty implements Lead.Duty {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+  private static final Duration ID_POLL = Duration.ofMillis(50);
   private static final Duration RETRY_MIN = Duration.ofSeconds(1);
   private static final Duration RETRY_MAX = Duration.ofMinutes(5);
 
@@ -43,8 +48,15 @@ final class BackupDuty implements Lead.Duty {
   private final GroupConfig group;
   private final BackupSchedule schedule;
   private final BackupHealth health;
+  private final Supplier<GroupIdentity> groupId;
+  private int othersReported;
 
-  BackupDuty(GroupConfig group, BackupSchedule schedule, BackupHealth health) {
+  BackupDuty(
+      GroupConfig group,
+      BackupSchedule schedule,
+      BackupHealth health,
+      Supplier<GroupIdentity> groupId) {
+    this.groupId = groupId;
     this.group = group;
     this.schedule = schedule;
     this.health = health;
@@ -77,6 +89,9 @@ final class BackupDuty implements Lead.Duty {
 
   /** Returns how long it is until the next one is due. */
   private Duration takeIfDue() throws IOException {
+    if (!groupId.get().isKnown()) {
+      return ID_POLL; // the first leader commits it right after its election
+    }
     try (BackupStore store = schedule.place().open()) {
       Instant now = Instant.now();
       NavigableMap<Instant, String> good = good(store, now);
@@ -96,6 +111,12 @@ final class BackupDuty implements Lead.Duty {
             manifest.sizeBytes());
       }
       good = good(store, now);
+      if (!good.containsValue(name)) {
+        throw new IOException(
+            store.describe(name)
+                + " was taken from another group of the same name: correct the addresses in"
+                + " quorate.members");
+      }
       health.newest(good.lastKey().toEpochMilli());
       while (good.size() > schedule.settings().keep()) {
         store.delete(good.pollFirstEntry().getValue());
@@ -107,15 +128,40 @@ final class BackupDuty implements Lead.Duty {
   /** Those that this group has taken by itself; forgets what is left of attempts long ago. */
   private NavigableMap<Instant, String> good(BackupStore store, Instant now) throws IOException {
     NavigableMap<Instant, String> good = new TreeMap<>();
+    int others = 0;
     for (Map.Entry<String, Boolean> each : store.list().entrySet()) {
       Instant taken = time(group.group(), each.getKey());
       if (taken != null && each.getValue()) {
-        good.put(taken, each.getKey());
+        if (isOwn(store, each.getKey())) {
+          good.put(taken, each.getKey());
+        } else {
+          others++;
+        }
       } else if (taken != null && taken.plus(ATTEMPT_MAX).isBefore(now)) {
         store.delete(each.getKey());
       }
     }
+    if (others > othersReported) {
+      LOG.warn(
+          "{} has {} backups of a group {} without this group's id {}. They are kept: delete them"
+              + " when they are no longer needed",
+          schedule.settings().to(),
+          others,
+          group.group(),
+          groupId.get());
+    }
+    othersReported = others;
     return good;
+  }
+
+  private boolean isOwn(BackupStore store, String name) throws IOException {
+    byte[] manifest = store.manifest(name);
+    try {
+      return manifest != null
+          && BackupManifest.decode(name, manifest).groupId().equals(groupId.get());
+    } catch (DamagedBackup e) {
+      return false; // its owner is unknown
+    }
   }
 
   /** When it was taken, by its name; null if that is none of this group's own. */

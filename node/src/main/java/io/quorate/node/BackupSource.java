@@ -4,6 +4,7 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Gateway;
@@ -21,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /** Chooses replicas that a backup can be taken from, and has one take a snapshot for it. */
 final class BackupSource {
@@ -75,6 +77,16 @@ final class BackupSource {
   /** Those that can be asked, in this order: followers, those with most first, then the leader. */
   List<ReplicaReport> candidates() {
     return candidates;
+  }
+
+  /** Returns the group id that a replica reports. If it reports none, that of the others counts. */
+  GroupIdentity groupId(ReplicaReport from) {
+    return Stream.concat(Stream.of(from), candidates.stream())
+        .map(report -> report.protocol().details().getOrDefault(GroupIdentity.DETAIL, "0"))
+        .map(GroupIdentity::parse)
+        .filter(GroupIdentity::isKnown)
+        .findFirst()
+        .orElse(GroupIdentity.UNKNOWN);
   }
 
   /**

@@ -4,6 +4,7 @@ package io.quorate.node;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.snapshot.CorruptSnapshot;
@@ -125,7 +126,7 @@ public final class Backups {
       try {
         progress.begins(from.protocol().self() + " writes a snapshot");
         snapshot = source.snapshot(from);
-        manifest = manifest(from, snapshot.header(), snapshot);
+        manifest = manifest(from, source.groupId(from), snapshot);
       } catch (IOException e) {
         failures.add(unlessInterrupted(e));
         continue;
@@ -148,7 +149,8 @@ public final class Backups {
   }
 
   private static BackupManifest manifest(
-      ReplicaReport from, SnapshotHeader header, LentSnapshot snapshot) {
+      ReplicaReport from, GroupIdentity groupId, LentSnapshot snapshot) throws IOException {
+    SnapshotHeader header = snapshot.header();
     return new BackupManifest(
         Objects.requireNonNullElse(
             Backups.class.getPackage().getImplementationVersion(), "development"),
@@ -162,7 +164,8 @@ public final class Backups {
         header.stateMachine(),
         header.version(),
         snapshot.sizeBytes(),
-        snapshot.sha256());
+        snapshot.sha256(),
+        groupId);
   }
 
   private static void write(

@@ -11,6 +11,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.members.Membership;
 import io.quorate.core.metrics.BackupHealth;
@@ -252,8 +253,15 @@ public final class QuorateNode implements AutoCloseable {
       return roles;
     }
     List<Lead.Duty> duties = new ArrayList<>(roles.duties());
-    duties.add(new BackupDuty(config.groupConfig(), config.backupSchedule().get(), backups));
+    duties.add(
+        new BackupDuty(
+            config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
     return new RoleWatch.Users(roles.listeners(), duties);
+  }
+
+  private GroupIdentity groupId() {
+    Membership known = membership;
+    return known == null ? GroupIdentity.UNKNOWN : known.identity();
   }
 
   private LogClient client(Replica replica, ActorHost host, ClientOptions options) {
@@ -267,19 +275,20 @@ public final class QuorateNode implements AutoCloseable {
 
   /** What the folder remembers of the group; a log that is elsewhere needs no such memory. */
   private Membership membership(StorageEngine.Opened opened) {
+    long startId = new SecureRandom().nextLong();
     if (backend.needs().objects()) {
-      return Membership.registered(config.node());
+      return Membership.registered(config.node(), startId);
     }
     SmallFile record = opened.members();
     if (record == null) {
-      return Membership.unknown(config.node());
+      return Membership.unknown(config.node(), startId);
     }
     Membership members =
         Membership.read(
             record,
             config.node(),
             config.joins() ? List.of() : List.copyOf(config.members().keySet()),
-            new SecureRandom().nextLong());
+            startId);
     if (members.isNew() && !config.joins()) {
       Neighbours.refuseToFound(config, network);
     } else if (members.isMember() && members.configuredAt() == 0) {

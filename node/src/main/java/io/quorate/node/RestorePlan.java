@@ -10,6 +10,7 @@ import com.google.inject.TypeLiteral;
 import com.typesafe.config.Config;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.RestoredSnapshot;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.members.RestoredMembers;
@@ -326,10 +327,15 @@ public final class RestorePlan {
   private void copy(BackupStore store, OutputStream out, BackupProgress progress)
       throws IOException {
     try (InputStream in = store.content(name)) {
-      SnapshotInput content =
-          new SnapshotInput(
-              new CheckedContent(from, in, manifest.sizeBytes(), manifest.sha256(), progress));
-      content.copyTo(out, begun(content.header()));
+      CheckedContent content =
+          new CheckedContent(from, in, manifest.sizeBytes(), manifest.sha256(), progress);
+      try {
+        SnapshotInput snapshot = new SnapshotInput(content);
+        RestoredSnapshot.copy(snapshot, begun(snapshot.header()), out);
+      } catch (CorruptSnapshot e) {
+        content.prove(); // a wrong checksum is the clearer error
+        throw e;
+      }
     } catch (CorruptSnapshot e) {
       throw new UncheckedIOException(new DamagedBackup(from, String.valueOf(e.getMessage())));
     }

@@ -19,6 +19,7 @@ import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.ExpireSessions;
+import io.quorate.core.session.IdentityRows;
 import io.quorate.core.session.KeepAlive;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSession;
@@ -167,6 +168,11 @@ public final class Applier {
   /** What the state machine published last. No part of the state. */
   public EventRing events() {
     return events;
+  }
+
+  /** See {@link SessionTable#identity}. */
+  public IdentityRows identity() {
+    return sessions.identity();
   }
 
   /** Number of open sessions. */
@@ -526,9 +532,10 @@ public final class Applier {
 
   private void open(
       int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
+    byte[] payload = cursor.payload();
     OpenSession request;
     try {
-      request = OpenSession.decode(cursor.payload());
+      request = OpenSession.decode(payload);
     } catch (IllegalArgumentException e) {
       refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, textOf(e));
       return;
@@ -542,7 +549,11 @@ public final class Applier {
           "the group holds " + limits.sessionsMax() + " sessions: close some, or wait for expiry");
     } else {
       long openedEpoch = sessions.openedEpoch(session);
-      byte[] result = OpenSession.encodeResult(session, sessions.ttlNanos(session));
+      long ttlNanos = sessions.ttlNanos(session);
+      byte[] result =
+          OpenSession.wantsGroup(payload)
+              ? OpenSession.encodeResult(session, ttlNanos, identity().current())
+              : OpenSession.encodeResult(session, ttlNanos);
       done(replies, ordinal, session, openedEpoch, result);
     }
   }

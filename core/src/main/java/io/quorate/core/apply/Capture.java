@@ -112,7 +112,7 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
     }
   }
 
-  private static void writeRecord(OutputStream out, byte[] record) throws IOException {
+  static void writeRecord(OutputStream out, byte[] record) throws IOException {
     byte[] length = new byte[4];
     Bytes.putInt(length, 0, record.length);
     out.write(length);

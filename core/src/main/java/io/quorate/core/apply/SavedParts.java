@@ -96,7 +96,7 @@ final class SavedParts {
     }
   }
 
-  private static byte[] readRecord(InputStream section) throws IOException {
+  static byte[] readRecord(InputStream section) throws IOException {
     byte[] lengthBytes = section.readNBytes(4);
     int length = lengthBytes.length < 4 ? -1 : Bytes.getInt(lengthBytes, 0);
     if (length < 0) {

@@ -9,6 +9,7 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Overloaded;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
@@ -160,6 +161,7 @@ final class ClientSession implements Session {
   private final @Nullable OpenSession opening;
 
   private final long id;
+  private final GroupIdentity openedIn;
   private final long keepAliveNanos;
   private final Clock clock;
   private final ClientOptions options;
@@ -191,16 +193,16 @@ final class ClientSession implements Session {
   ClientSession(
       LogClient client,
       @Nullable OpenSession opening,
-      long id,
-      long ttlNanos,
+      OpenSession.Opened opened,
       long nextSequence,
       Clock clock,
       ClientOptions options,
       RandomGenerator random) {
     this.client = client;
     this.opening = opening;
-    this.id = id;
-    this.keepAliveNanos = ttlNanos / 3;
+    this.id = opened.session();
+    this.openedIn = opened.group();
+    this.keepAliveNanos = opened.ttlNanos() / 3;
     this.clock = clock;
     this.options = options;
     this.backoff = new Backoff(options, random);
@@ -437,7 +439,16 @@ final class ClientSession implements Session {
     byte[] command = call.command;
     try {
       to.gateway.submit(
-          CommandKind.SESSION, id, sequence, low, command, 0, command.length, to, sequence);
+          openedIn,
+          CommandKind.SESSION,
+          id,
+          sequence,
+          low,
+          command,
+          0,
+          command.length,
+          to,
+          sequence);
     } catch (RuntimeException | Error e) { // for want of memory, say: the number is taken
       onRefused(to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "sending failed: " + e));
     }
@@ -821,7 +832,7 @@ final class ClientSession implements Session {
       }
     }
     giveUp("session " + id + " was closed");
-    client.closeInGroup(id);
+    client.closeInGroup(openedIn, id);
   }
 
   private @Nullable Call callAt(long sequence) {

@@ -11,6 +11,7 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.Closed;
 import io.quorate.api.watch.Watch;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
@@ -155,10 +156,7 @@ public final class LogClient implements ReplicatedLog, Actor {
         receipt -> {
           OpenSession.Opened opened = OpenSession.decodeResult(receipt.result());
           return adopt(
-              new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()),
-              opened.session(),
-              opened.ttlNanos(),
-              1);
+              new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
         },
         // Whoever does not wait any more would never close it, and it would be kept alive for ever.
         new Answer<>(options.callbacks(), Session::close),
@@ -175,12 +173,13 @@ public final class LogClient implements ReplicatedLog, Actor {
    * @param nextSequence sequence number of the next command
    */
   public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
-    return adopt(null, id, expireAfter.toNanos(), nextSequence);
+    return adopt(null, new OpenSession.Opened(id, expireAfter.toNanos()), nextSequence);
   }
 
-  private Session adopt(@Nullable OpenSession opening, long id, long ttlNanos, long nextSequence) {
+  private Session adopt(
+      @Nullable OpenSession opening, OpenSession.Opened opened, long nextSequence) {
     ClientSession session =
-        new ClientSession(this, opening, id, ttlNanos, nextSequence, clock, options, split());
+        new ClientSession(this, opening, opened, nextSequence, clock, options, split());
     String over;
     synchronized (lock) {
       sessions.add(session);
@@ -194,9 +193,10 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /** Ends a session in the group. If this is lost, it expires by itself. */
-  void closeInGroup(long session) {
+  void closeInGroup(GroupIdentity openedIn, long session) {
     Gateway gateway = route.gateway(route.current());
     gateway.submit(
+        openedIn,
         CommandKind.CLOSE_SESSION,
         session,
         0,
@@ -227,7 +227,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     // somebody else, in a group that was founded anew.
     CompletableFuture<OpenSession.Opened> unused =
         call(
-                submission(CommandKind.OPEN_SESSION, kept.opening().encode()),
+                submission(CommandKind.OPEN_SESSION, kept.opening().request()),
                 OneShot.Kind.COMMAND,
                 receipt -> OpenSession.decodeResult(receipt.result()),
                 new Answer<>(ClientOptions.DIRECT),
@@ -236,23 +236,26 @@ public final class LogClient implements ReplicatedLog, Actor {
               if (failure != null) {
                 answer.failed(Errors.unknown(String.valueOf(failure.getMessage())));
               } else if (found.session() != kept.session()) {
-                closeInGroup(found.session());
+                closeInGroup(found.group(), found.session());
                 answer.failed(
                     Errors.unknown("session " + kept.session() + " has expired or was closed"));
               } else {
-                sendAgain(kept, until - clock.now().monotonicNanos(), answer);
+                sendAgain(
+                    new Repetition(kept, found.group()),
+                    until - clock.now().monotonicNanos(),
+                    answer);
               }
             });
     return answer;
   }
 
-  private void sendAgain(Ticket kept, long nanos, Answer<Receipt> answer) {
+  private void sendAgain(Repetition repetition, long nanos, Answer<Receipt> answer) {
     if (answer.isOver()) {
       return; // cancelled
     }
     CompletableFuture<Receipt> unused =
         call(
-                new Repetition(kept),
+                repetition,
                 OneShot.Kind.REPETITION,
                 Function.identity(),
                 new Answer<>(ClientOptions.DIRECT),

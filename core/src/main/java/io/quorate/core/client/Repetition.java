@@ -2,6 +2,7 @@
 
 package io.quorate.core.client;
 
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -18,9 +19,11 @@ final class Repetition implements OneShot.Request {
   static final int REFUSALS_MAX = 32;
 
   private final Ticket ticket;
+  private final GroupIdentity openedIn;
   private volatile int refusals;
 
-  Repetition(Ticket ticket) {
+  Repetition(Ticket ticket, GroupIdentity openedIn) {
+    this.openedIn = openedIn;
     this.ticket = ticket;
   }
 
@@ -28,6 +31,7 @@ final class Repetition implements OneShot.Request {
   public void send(Gateway gateway, ReplySink sink, long tag) {
     byte[] command = ticket.command();
     gateway.submit(
+        openedIn,
         CommandKind.SESSION,
         ticket.session(),
         ticket.sequence(),

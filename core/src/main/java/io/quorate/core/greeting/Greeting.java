@@ -2,6 +2,7 @@
 
 package io.quorate.core.greeting;
 
+import io.quorate.core.group.GroupIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +14,27 @@ import org.jspecify.annotations.Nullable;
  *     some of it may be missing, and takes care of that itself
  * @param receiver what the sender remembers of the receiver; null: it never met it
  * @param admission whether the sender takes the receiver for a member
+ * @param identity the sender's group id
  */
 public record Greeting(
-    Starts starts, boolean recovering, long lastSlot, @Nullable Met receiver, Admission admission) {
+    Starts starts,
+    boolean recovering,
+    long lastSlot,
+    @Nullable Met receiver,
+    Admission admission,
+    GroupIdentity identity) {
   /** Of a sender that remembers nothing, not even itself. */
   public static final Greeting NOTHING = new Greeting(Starts.NONE, false, 0, null);
+
+  /** Creates the greeting of a sender that does not know its group id. */
+  public Greeting(
+      Starts starts,
+      boolean recovering,
+      long lastSlot,
+      @Nullable Met receiver,
+      Admission admission) {
+    this(starts, recovering, lastSlot, receiver, admission, GroupIdentity.UNKNOWN);
+  }
 
   /** Of a sender that does not tell who is a member. */
   public Greeting(Starts starts, boolean recovering, long lastSlot, @Nullable Met receiver) {

@@ -48,6 +48,12 @@ public record Starts(long generation, long first, List<Long> ids) {
     return new Starts(later, first, ids);
   }
 
+  /** Returns true if exactly this start is listed, which proves that it is the same directory. */
+  public boolean contain(Start met) {
+    long at = met.number() - first;
+    return met.generation() == generation && at >= 0 && include(met);
+  }
+
   /** Whether a replica with this memory has been through the start in which another one met it. */
   public boolean include(Start met) {
     if (met.generation() != generation) {

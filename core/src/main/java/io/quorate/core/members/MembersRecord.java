@@ -7,6 +7,7 @@ import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * aside=…                    why this replica takes no part
  * place=60 0 0 02000…        once the members have changed, or it is to join: see {@link Place}
  * line=7d20…                 if the group was made of a survivor by force
+ * id=5c1e…                   the group id, once it is known
  * checksum=1d2c3b4a
  * </pre>
  *
@@ -41,10 +43,15 @@ import org.jspecify.annotations.Nullable;
  * @param aside null while it may take part
  */
 record MembersRecord(
-    Place place, Starts starts, SortedMap<NodeId, Met> met, @Nullable String aside) {
+    Place place,
+    Starts starts,
+    SortedMap<NodeId, Met> met,
+    @Nullable String aside,
+    GroupIdentity identity) {
   private static final int FORMAT = 1;
   private static final String PLACE = "place";
   private static final String LINE = "line";
+  private static final String ID = "id";
   private static final String MET = "met.";
   private static final HexFormat HEX = HexFormat.of();
 
@@ -52,14 +59,23 @@ record MembersRecord(
     met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
   }
 
+  /** Creates the record of a replica that has met no peer and knows no group id. */
+  MembersRecord(Place place, Starts starts) {
+    this(place, starts, new TreeMap<>(), null, GroupIdentity.UNKNOWN);
+  }
+
+  MembersRecord with(GroupIdentity changed) {
+    return new MembersRecord(place, starts, met, aside, changed);
+  }
+
   MembersRecord with(Starts changed) {
-    return new MembersRecord(place, changed, met, aside);
+    return new MembersRecord(place, changed, met, aside, identity);
   }
 
   MembersRecord with(NodeId peer, Met last) {
     SortedMap<NodeId, Met> changed = new TreeMap<>(met);
     changed.put(peer, last);
-    return new MembersRecord(place, starts, changed, aside);
+    return new MembersRecord(place, starts, changed, aside, identity);
   }
 
   /** What was known of those who are no members any more is forgotten. */
@@ -68,7 +84,7 @@ record MembersRecord(
     if (changed.slot() > place.slot()) {
       known.keySet().removeIf(peer -> !changed.committed().has(peer));
     }
-    return new MembersRecord(changed, starts, known, aside);
+    return new MembersRecord(changed, starts, known, aside, identity);
   }
 
   List<NodeId> members() {
@@ -76,7 +92,7 @@ record MembersRecord(
   }
 
   MembersRecord aside(String why) {
-    return new MembersRecord(place, starts, met, why.replaceAll("\\R", " "));
+    return new MembersRecord(place, starts, met, why.replaceAll("\\R", " "), identity);
   }
 
   byte[] encode() {
@@ -116,6 +132,9 @@ record MembersRecord(
     }
     if (place.line() != 0) {
       line(text, LINE, HEX.toHexDigits(place.line()));
+    }
+    if (identity.isKnown()) {
+      line(text, ID, identity.toString());
     }
     line(text, "checksum", checksum(text.toString()));
     return text.toString().getBytes(StandardCharsets.UTF_8);
@@ -163,7 +182,8 @@ record MembersRecord(
             number(fields.get("first")),
             words(fields.get("starts")).stream().map(MembersRecord::id).toList()),
         met,
-        fields.get("aside"));
+        fields.get("aside"),
+        GroupIdentity.parse(fields.getOrDefault(ID, "0")));
   }
 
   private static Place place(Map<String, String> fields) {

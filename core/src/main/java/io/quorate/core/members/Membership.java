@@ -8,17 +8,15 @@ import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Met;
-import io.quorate.core.greeting.Recollection;
-import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,18 +29,17 @@ import org.jspecify.annotations.Nullable;
  * group from meeting.
  */
 public final class Membership {
-  private static final String MANUAL =
+  static final String MANUAL =
       "; see 'A replica whose files are lost or damaged' in docs/operating.md";
 
-  private static final Greeting REGISTERED =
-      new Greeting(Starts.NONE, false, 0, null, new Admission(0, Admission.Word.UNDECIDED, 0));
+  private static final Admission REGISTERED = new Admission(0, Admission.Word.UNDECIDED, 0);
 
   private final @Nullable SmallFile file;
   private final NodeId self;
   private final boolean isNew;
   private final boolean registers;
   private final long startId;
-  private MembersRecord record;
+  private volatile MembersRecord record;
   private final SortedSet<NodeId> olderReleases = new TreeSet<>();
   private @Nullable Supplier<ReplicaStatus> status;
   private @Nullable Configuration inForce;
@@ -67,27 +64,26 @@ public final class Membership {
    * For a replica whose storage has no place for it: it remembers nothing, and nothing is asked of
    * it.
    */
-  public static Membership unknown(NodeId self) {
-    return without(self, false);
+  public static Membership unknown(NodeId self, long startId) {
+    return without(self, false, startId);
   }
 
   /**
    * For a replica whose folder may be lost, because the group's log is elsewhere, where its members
    * register: whoever greets belongs to the group, and what the protocol said last is who does.
    */
-  public static Membership registered(NodeId self) {
-    return without(self, true);
+  public static Membership registered(NodeId self, long startId) {
+    return without(self, true, startId);
   }
 
-  private static Membership without(NodeId self, boolean registers) {
+  private static Membership without(NodeId self, boolean registers, long startId) {
     return new Membership(
         null,
         self,
         false,
         registers,
-        0,
-        new MembersRecord(
-            Place.founding(Configuration.UNKNOWN), Starts.NONE, new TreeMap<>(), null));
+        startId,
+        new MembersRecord(Place.founding(Configuration.UNKNOWN), Starts.NONE));
   }
 
   /**
@@ -102,12 +98,7 @@ public final class Membership {
     byte @Nullable [] bytes = file.read();
     if (bytes == null) {
       return new Membership(
-          file,
-          self,
-          true,
-          false,
-          startId,
-          new MembersRecord(founding(members), Starts.NONE, new TreeMap<>(), null));
+          file, self, true, false, startId, new MembersRecord(founding(members), Starts.NONE));
     }
     MembersRecord found;
     try {
@@ -132,7 +123,7 @@ public final class Membership {
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());
     Place place = Place.recovered(Configuration.ofVoters(members));
-    file.replace(new MembersRecord(place, none, new TreeMap<>(), null).encode());
+    file.replace(new MembersRecord(place, none).encode());
   }
 
   /**
@@ -222,6 +213,23 @@ public final class Membership {
     return true;
   }
 
+  /** Returns the group id as far as this replica knows it. Never waits for the disk. */
+  public GroupIdentity identity() {
+    return record.identity();
+  }
+
+  /** Returns the id to propose if the log has none: the stored one, or else a random one. */
+  public GroupIdentity proposedIdentity() {
+    return identity().isKnown() ? identity() : GroupIdentity.of(startId);
+  }
+
+  /** Stores the group id that the log has committed. May block for as long as the disk takes. */
+  public synchronized void identify(GroupIdentity committed) {
+    if (!committed.equals(record.identity())) {
+      keep(record.with(committed));
+    }
+  }
+
   /** Whether nothing was remembered: the first start of this replica, or of this release on it. */
   public boolean isNew() {
     return isNew;
@@ -265,118 +273,53 @@ public final class Membership {
 
   /** What to tell another replica. */
   public synchronized Greeting greeting(NodeId to) {
-    if (registers) {
-      return REGISTERED;
-    }
     if (file == null || record.starts().isEmpty()) {
-      return Greeting.NOTHING;
+      Admission admission = registers ? REGISTERED : Admission.UNTOLD;
+      return new Greeting(Starts.NONE, false, 0, null, admission, record.identity());
     }
+    Admission admission = record.place().wordFor(to, inForce);
     return new Greeting(
-        record.starts(), recovering(), lastSlot, met(to), record.place().wordFor(to, inForce));
+        record.starts(), recovering(), lastSlot, met(to), admission, record.identity());
   }
 
   /**
-   * Compares memories with another replica. This one may find that it must take no part, see {@link
-   * #aside()}.
+   * Checks a peer's greeting. This replica may find that it must take no part, see {@link
+   * #aside()}. A peer that is rejected changes nothing here.
    *
    * @return why the two must not talk; null if they may
    */
   public synchronized @Nullable String meet(NodeId from, Greeting theirs) {
     if (file == null) {
-      return null;
+      boolean foreign = record.identity().conflictsWith(theirs.identity());
+      return foreign ? PeerCheck.otherGroup(self, record.identity(), from, theirs) : null;
     }
     if (record.aside() != null) {
-      return self + " takes no part in its group: " + record.aside();
+      return excluded();
     }
-    String stranger = admit(from, theirs.admission());
-    if (stranger != null) {
-      return stranger;
-    }
-    Met ofThis = theirs.receiver();
-    Greeting own = greeting(from);
-    String forgotten = Recollection.forgotten(own, ofThis);
-    if (forgotten != null) {
-      String why =
-          "its folder is empty, or older than the replica: "
-              + from
-              + " remembers "
-              + forgotten
-              + ". If its disk is not mounted or an old copy was put back, put the newest files in"
-              + " place and start it again; if they are lost, move the folder away and run quorate"
-              + " recover --amnesia first"
-              + MANUAL;
-      keep(record.aside(why));
-      return self + " takes no part in its group: " + why;
-    }
-    if (ofThis != null && Recollection.comesAnew(own, ofThis.last())) {
-      keep(record.with(record.starts().inGeneration(ofThis.last().generation() + 1)));
-    }
-    return theirs.starts().isEmpty() ? null : remember(from, theirs);
-  }
-
-  /** Whether both belong to the group; whoever knows the later change of its members is right. */
-  private @Nullable String admit(NodeId from, Admission theirs) {
-    Place place = record.place();
-    if (place.isOfOtherLine(theirs)) {
-      return (place.line() == 0 ? self : from)
-          + " belongs to the group as it was before quorate recover --force-members: move its"
-          + " folder away, and have it join with quorate serve --join";
-    }
-    if (theirs.word() == Admission.Word.UNTOLD) {
-      olderReleases.add(from);
-      return null;
-    }
-    olderReleases.remove(from);
-    Admission ours = place.wordFor(from, inForce);
-    if (!theirs.admits()) {
-      switch (place.amongStrangers(theirs)) {
-        case AHEAD -> {}
-        case WAITS -> {
-          return self
-              + " is not a member yet: take it in with quorate admin add or replace, and this"
-              + " address";
-        }
-        case REMOVED -> {
-          String why =
-              "it was removed from the group by the change in slot "
-                  + theirs.slot()
-                  + ", as "
-                  + from
-                  + " knows. Its folder is of no more use";
-          keep(record.with(place.removed()).aside(why));
-          return self + " takes no part in its group: " + why;
-        }
+    switch (new PeerCheck(self, record, inForce, greeting(from), from, theirs).verdict()) {
+      case PeerCheck.Rejected rejected -> {
+        return rejected.reason();
       }
-    } else if (!ours.admits() && theirs.slot() <= ours.slot()) {
-      return from + " is not a member of the group, which has " + place.committed();
+      case PeerCheck.Excluded excluded -> {
+        keep(excluded.record());
+        return excluded();
+      }
+      case PeerCheck.Accepted accepted -> {
+        if (theirs.admission().word() == Admission.Word.UNTOLD) {
+          olderReleases.add(from);
+        } else {
+          olderReleases.remove(from);
+        }
+        if (!accepted.record().equals(record)) {
+          keep(accepted.record());
+        }
+        return null;
+      }
     }
-    Place admitted = place.admitted(theirs);
-    if (!admitted.equals(place)) {
-      keep(record.with(admitted));
-    }
-    return null;
   }
 
-  private @Nullable String remember(NodeId from, Greeting theirs) {
-    Met known = met(from);
-    String forgotten = Recollection.forgotten(theirs, known);
-    if (forgotten != null) {
-      return from
-          + " comes back with a folder that is empty, or older than itself: "
-          + self
-          + " remembers "
-          + forgotten
-          + ". It is let in with its newest files, or after quorate recover --amnesia"
-          + MANUAL;
-    }
-    Start last = theirs.starts().last();
-    if (known == null) {
-      keep(record.with(from, new Met(last, 0)));
-    } else if (!Recollection.comesAnew(theirs, known.last()) && !last.equals(known.last())) {
-      boolean sameFolder = last.generation() == known.last().generation();
-      keep(record.with(from, new Met(last, sameFolder ? known.acknowledgedSlot() : 0)));
-    }
-    return null;
+  private String excluded() {
+    return self + " takes no part in its group: " + record.aside();
   }
 
   /** The connection to another replica ended: what it had acknowledged is worth to be kept. */

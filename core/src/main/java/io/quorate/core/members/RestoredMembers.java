@@ -7,6 +7,7 @@ import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.SmallFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,17 +44,22 @@ public final class RestoredMembers {
       }
     }
     Starts own = new Starts(restore, 1, List.of(startOf(self, restore, backup)));
-    file.replace(
-        new MembersRecord(Place.founding(Configuration.ofVoters(sorted)), own, met, null).encode());
+    // All members derive the same new id, and so differ from the old group before they first start.
+    GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
+    Place place = Place.founding(Configuration.ofVoters(sorted));
+    file.replace(new MembersRecord(place, own, met, null, identity).encode());
   }
 
   private static long startOf(NodeId node, long restore, byte[] backup) {
+    return derive(node.value(), restore, backup);
+  }
+
+  private static long derive(String purpose, long restore, byte[] backup) {
     try {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
       sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(restore).flip());
       sha256.update(backup);
-      return ByteBuffer.wrap(sha256.digest(node.value().getBytes(StandardCharsets.UTF_8)))
-          .getLong();
+      return ByteBuffer.wrap(sha256.digest(purpose.getBytes(StandardCharsets.UTF_8))).getLong();
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }

@@ -3,6 +3,7 @@
 package io.quorate.core.port;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
@@ -41,6 +42,24 @@ public interface Gateway {
       int payloadBytes,
       ReplySink sink,
       long tag);
+
+  /**
+   * Offers a command that names a session. A replica of another group than the one that opened the
+   * session refuses it as expired. The default implementation does not check the group.
+   */
+  default void submit(
+      GroupIdentity openedIn,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
+      long tag) {
+    submit(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
+  }
 
   /** Asks the state machine. */
   void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag);

@@ -79,6 +79,7 @@ final class ApplyLoop implements Actor {
   private final TimerKeeper timers;
   private final Runnable onEffects;
   private final GroupWatch group;
+  private final IdentityTracker identity;
 
   /** Null if nobody wants to know. */
   private final @Nullable ApplyTraces traces;
@@ -105,6 +106,7 @@ final class ApplyLoop implements Actor {
       GroupTime time,
       Runnable onEffects,
       GroupWatch group,
+      IdentityTracker identity,
       @Nullable ApplyTraces traces) {
     this.queue = queue;
     this.progress = progress;
@@ -140,6 +142,7 @@ final class ApplyLoop implements Actor {
     this.timers = new TimerKeeper(applier, batcher, admission, time, role, loop, queue);
     this.onEffects = onEffects;
     this.group = group;
+    this.identity = identity;
     this.traces = traces;
     this.retries = new Retries(applier, batcher, admission, metrics, role, loop::wake, this::touch);
   }
@@ -236,6 +239,7 @@ final class ApplyLoop implements Actor {
     metrics.commandsApplied().add(entry.count());
     observer.onApplied(entry, applier.outbox());
     group.applied(entry);
+    identity.applied(applier.identity());
     if (pace.applied(entry, applier)) {
       checkpoint(now);
     }
@@ -322,6 +326,7 @@ final class ApplyLoop implements Actor {
       throw new StorageFault("cannot install " + snapshot + ": " + e.getMessage(), e);
     }
     group.installed(snapshot);
+    identity.applied(applier.identity());
     pace.restart();
     stalled = false; // the snapshot may stand for the damaged entry
   }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** How far the state machine is, for other threads; told by the apply loop after each turn. */
 final class ApplyProgress {
   private volatile long appliedSlot;
+  private volatile long appliedEpoch;
   private volatile long appliedIndex;
   private volatile long earliestExpiryNanos;
   private volatile long timeFloorNanos;
@@ -27,6 +28,7 @@ final class ApplyProgress {
   /** Takes a new picture; the slot last, by which others see that there is one. */
   void tell(Applier applier, long dueBytes) {
     checkpointDueBytes = dueBytes;
+    appliedEpoch = applier.appliedEpoch();
     appliedIndex = applier.appliedIndex();
     sessions = applier.sessions();
     effectChanges = applier.outbox().effectChanges();
@@ -40,6 +42,11 @@ final class ApplyProgress {
   /** Last slot applied. */
   long appliedSlot() {
     return appliedSlot;
+  }
+
+  /** Epoch of the last entry applied. */
+  long appliedEpoch() {
+    return appliedEpoch;
   }
 
   /** Last command applied. */

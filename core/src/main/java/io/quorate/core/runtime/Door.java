@@ -11,6 +11,7 @@ import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.EventQuestions;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
@@ -31,6 +32,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.Retries.Retry;
+import io.quorate.core.session.IdentityRows;
 import io.quorate.core.session.OpenSession;
 import io.quorate.core.snapshot.SnapshotLoan;
 import java.util.Arrays;
@@ -65,6 +67,7 @@ final class Door implements ReplicaDoor {
   private final DiskWatch disk;
   private final SnapshotDesk lending;
   private final GroupWatch members;
+  private final IdentityTracker identity;
   private final long startedNanos;
 
   Door(
@@ -88,7 +91,8 @@ final class Door implements ReplicaDoor {
       ConsensusMetrics metrics,
       DiskWatch disk,
       SnapshotDesk lending,
-      GroupWatch members) {
+      GroupWatch members,
+      IdentityTracker identity) {
     this.group = group;
     this.self = self;
     this.backend = backend;
@@ -110,6 +114,7 @@ final class Door implements ReplicaDoor {
     this.disk = disk;
     this.lending = lending;
     this.members = members;
+    this.identity = identity;
     this.startedNanos = clock.now().monotonicNanos();
   }
 
@@ -124,7 +129,39 @@ final class Door implements ReplicaDoor {
       int payloadBytes,
       ReplySink sink,
       long tag) {
+    submit(
+        GroupIdentity.UNKNOWN,
+        kind,
+        session,
+        sequence,
+        acknowledgedBelow,
+        payload,
+        offset,
+        payloadBytes,
+        sink,
+        tag);
+  }
+
+  @Override
+  public void submit(
+      GroupIdentity openedIn,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
+      long tag) {
     Refusal refusal = refusalOf(kind, sequence, payloadBytes);
+    if (refusal == null && (kind == CommandKind.SESSION || kind == CommandKind.CLOSE_SESSION)) {
+      refusal = identity.check(openedIn, session);
+    }
+    if (kind == CommandKind.OPEN_SESSION
+        && IdentityRows.isProposal(payload, offset, payloadBytes)) {
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved: use a random one");
+    }
     if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
       // Not logged: where nobody uses effects there may be replicas that know of none.
       sink.done(tag, 0, 0, Outbox.noSuchEffect());
@@ -199,6 +236,7 @@ final class Door implements ReplicaDoor {
       request = OpenSession.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
       from = 0;
     }
+    identity.proposeIfMissing();
     batcher.append(CommandKind.OPEN_SESSION, 0, 0, 0, request, from, payloadBytes, sink, tag);
   }
 
@@ -374,7 +412,7 @@ final class Door implements ReplicaDoor {
     return new ReplicaReport(
         group,
         backend,
-        withBackupTrouble(status),
+        withRuntimeDetails(status),
         progress.appliedSlot(),
         progress.appliedIndex(),
         log.sizeBytes(),
@@ -386,13 +424,15 @@ final class Door implements ReplicaDoor {
         metrics.roles().moments());
   }
 
-  private ReplicaStatus withBackupTrouble(ReplicaStatus status) {
-    String trouble = metrics.backups().trouble();
-    if (trouble.isEmpty()) {
-      return status;
-    }
+  private ReplicaStatus withRuntimeDetails(ReplicaStatus status) {
     SortedMap<String, String> details = new TreeMap<>(status.details());
-    details.put("last_backup_failed", trouble);
+    if (identity.current().isKnown()) {
+      details.put(GroupIdentity.DETAIL, identity.current().toString());
+    }
+    String trouble = metrics.backups().trouble();
+    if (!trouble.isEmpty()) {
+      details.put("last_backup_failed", trouble);
+    }
     return new ReplicaStatus(
         status.self(),
         status.role(),

@@ -144,7 +144,7 @@ public final class Replica implements AutoCloseable {
           sessionLimits,
           metrics,
           observer,
-          Membership.unknown(seat.self()),
+          Membership.unknown(seat.self(), seat.random().nextLong()),
           EffectHost.NONE);
     }
   }
@@ -235,6 +235,7 @@ public final class Replica implements AutoCloseable {
     Batcher batcher =
         new Batcher(
             limits.batchBytesMax(), limits.batchCommandsMax(), () -> clock.now().monotonicNanos());
+    IdentityTracker identity = new IdentityTracker(parts.members(), batcher, admission);
     PendingReplies pending = new PendingReplies(admission);
     SnapshotLeases leases = new SnapshotLeases();
     DiskWatch disk =
@@ -320,6 +321,7 @@ public final class Replica implements AutoCloseable {
             time,
             this::wakeRunner,
             group,
+            identity,
             parts.tracer() == null ? null : new ApplyTraces(parts.tracer(), seat, clock));
     loop =
         new ReplicaLoop(
@@ -336,7 +338,8 @@ public final class Replica implements AutoCloseable {
             admission,
             pending,
             disk,
-            time);
+            time,
+            identity);
     door =
         new Door(
             seat.group(),
@@ -359,10 +362,12 @@ public final class Replica implements AutoCloseable {
             metrics,
             disk,
             lending,
-            group);
+            group,
+            identity);
 
     loop.restore(durable, parts.clock().now());
     parts.members().begin(loop::status);
+    identity.applied(applier.identity());
     String name = seat.group() + "-" + seat.self();
     tasks.begin(host(name + "-apply", apply));
     taker.begin(host(name + "-snapshot", taker));

@@ -52,6 +52,7 @@ public final class ReplicaLoop implements Actor {
   private final SessionKeeper sessions;
   private final DigestKeeper digests;
   private final CheckpointKeeper checkpoints;
+  private final IdentityTracker identity;
   private final LeaderWait leaderWait = new LeaderWait();
 
   /** Reads that only a leader can answer, while there is none. */
@@ -89,7 +90,8 @@ public final class ReplicaLoop implements Actor {
       Admission admission,
       PendingReplies pending,
       DiskWatch disk,
-      GroupTime time) {
+      GroupTime time,
+      IdentityTracker identity) {
     this.core = core;
     this.queue = queue;
     this.effects = effects;
@@ -104,6 +106,7 @@ public final class ReplicaLoop implements Actor {
     this.pending = pending;
     this.disk = disk;
     this.time = time;
+    this.identity = identity;
     this.sessions = new SessionKeeper(progress, batcher, admission);
     this.digests = new DigestKeeper(progress, batcher, admission);
     this.checkpoints = new CheckpointKeeper(progress, batcher, admission);
@@ -194,6 +197,8 @@ public final class ReplicaLoop implements Actor {
       core.step(Event.Tick.INSTANCE, now, out);
     }
     RoleChange role = out.role();
+    boolean needsIdentity = role.role() == Role.LEADER && identity.isMissing();
+    long identityDue = Long.MAX_VALUE;
     if (disk.isNone()) {
       sessions.rest();
     } else {
@@ -201,9 +206,12 @@ public final class ReplicaLoop implements Actor {
       sessions.turn(now, lateNanos, role);
       digests.turn(leader);
       checkpoints.turn(leader);
+      if (needsIdentity && progress.appliedEpoch() == role.epoch()) {
+        identityDue = identity.turn(now.monotonicNanos());
+      }
     }
     out.flush(core.log());
-    boolean wantsApplied = backlogged || out.feedPending();
+    boolean wantsApplied = backlogged || out.feedPending() || needsIdentity;
     queue.wantApplied(wantsApplied);
     if (out.takeRoleChanged() || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();
@@ -215,7 +223,7 @@ public final class ReplicaLoop implements Actor {
       return now.monotonicNanos();
     }
     long due = Math.min(core.deadlineNanos(), leaderWait.deadlineNanos());
-    return Math.min(due, calls.expireReads(now));
+    return Math.min(Math.min(due, identityDue), calls.expireReads(now));
   }
 
   private void stepReports(Now now, TurnEffects out) {

@@ -3,6 +3,7 @@
 package io.quorate.core.session;
 
 import io.quorate.api.SessionOptions;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Bytes;
 import java.util.Arrays;
 
@@ -13,7 +14,8 @@ import java.util.Arrays;
  * offset  bytes
  *      0      1  format version (1)
  *      1      1  order: 1 = of submission, 2 = none
- *      2      6  zero
+ *      2      1  1: the result is to include the group id; earlier releases ignore this
+ *      3      5  zero
  *      8     16  nonce
  *     24      8  nanoseconds of silence after which the session expires
  * </pre>
@@ -27,7 +29,10 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   /** Length of the payload. */
   public static final int BYTES = 32;
 
+  static final int NONCE_AT = 8;
+
   private static final int VERSION = 1;
+  private static final int WANTS_GROUP_AT = 2;
   private static final int TTL_AT = 24;
   private static final int RESULT_BYTES = 2 * Long.BYTES;
 
@@ -44,15 +49,36 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
    *
    * @param session its id
    * @param ttlNanos silence that it survives, chosen by the client or by the group
+   * @param group the id of the group that opened it
    */
-  public record Opened(long session, long ttlNanos) {}
+  public record Opened(long session, long ttlNanos, GroupIdentity group) {
+    /** Creates the result of a replica that does not report the group id. */
+    public Opened(long session, long ttlNanos) {
+      this(session, ttlNanos, GroupIdentity.UNKNOWN);
+    }
+  }
 
   /**
    * The request of a client that wants a session with these options. One that leaves the expiry to
    * the group has 0 in its place, which the leader's door replaces before it is logged.
    */
   public static byte[] request(Nonce nonce, SessionOptions options) {
-    return encode(nonce, options.order(), options.expireAfter().toNanos());
+    return askingForGroup(encode(nonce, options.order(), options.expireAfter().toNanos()));
+  }
+
+  /** Returns the request of a client that looks for this session again. */
+  public byte[] request() {
+    return askingForGroup(encode());
+  }
+
+  private static byte[] askingForGroup(byte[] payload) {
+    payload[WANTS_GROUP_AT] = 1;
+    return payload;
+  }
+
+  /** Returns true if the client can read a result that includes the group id. */
+  public static boolean wantsGroup(byte[] payload) {
+    return payload[WANTS_GROUP_AT] == 1;
   }
 
   /** Whether a client's request leaves the expiry to the group. */
@@ -76,7 +102,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
     byte[] payload = new byte[BYTES];
     payload[0] = VERSION;
     payload[1] = (byte) orderNumber(order);
-    Bytes.putLong(payload, 8, nonce.high());
+    Bytes.putLong(payload, NONCE_AT, nonce.high());
     Bytes.putLong(payload, 16, nonce.low());
     Bytes.putLong(payload, TTL_AT, ttlNanos);
     return payload;
@@ -93,18 +119,29 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
           "opening of a session has format " + payload[0] + ", this release reads " + VERSION);
     }
     return new OpenSession(
-        new Nonce(Bytes.getLong(payload, 8), Bytes.getLong(payload, 16)),
+        new Nonce(Bytes.getLong(payload, NONCE_AT), Bytes.getLong(payload, 16)),
         orderOf(payload[1]),
         Bytes.getLong(payload, TTL_AT));
   }
 
   /** What the result of an opening command holds. */
   public static Opened decodeResult(byte[] result) {
-    if (result.length != RESULT_BYTES) {
+    boolean hasGroup = result.length == RESULT_BYTES + Long.BYTES;
+    if (result.length != RESULT_BYTES && !hasGroup) {
       throw new IllegalArgumentException(
           "result of an opening has " + result.length + " bytes, not " + RESULT_BYTES);
     }
-    return new Opened(Bytes.getLong(result, 0), Bytes.getLong(result, Long.BYTES));
+    return new Opened(
+        Bytes.getLong(result, 0),
+        Bytes.getLong(result, Long.BYTES),
+        new GroupIdentity(hasGroup ? Bytes.getLong(result, RESULT_BYTES) : 0));
+  }
+
+  /** Encodes the result for a client that {@linkplain #wantsGroup wants the group id}. */
+  public static byte[] encodeResult(long session, long ttlNanos, GroupIdentity group) {
+    byte[] result = Arrays.copyOf(encodeResult(session, ttlNanos), RESULT_BYTES + Long.BYTES);
+    Bytes.putLong(result, RESULT_BYTES, group.value());
+    return result;
   }
 
   /** Result of an opening command: the session id, and the silence that it survives. */

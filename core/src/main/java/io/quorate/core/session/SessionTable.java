@@ -8,6 +8,7 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.session.Window.Kept;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,8 @@ public final class SessionTable {
   /** Rows of older generations belong to a {@link FrozenSessions} and are copied before a write. */
   private int generation;
 
+  private IdentityRows identity = IdentityRows.NONE;
+
   private @Nullable Session executing;
   private long executingSequence;
   private long repeatedIndex;
@@ -87,9 +90,14 @@ public final class SessionTable {
     this.limits = limits;
   }
 
-  /** Number of sessions. */
+  /** Number of sessions of clients. */
   public int size() {
-    return sessions.size();
+    return sessions.size() - identity.sessions().size();
+  }
+
+  /** Returns the rows that hold the group id; the same instance until they change. */
+  public IdentityRows identity() {
+    return identity;
   }
 
   /** Whether the session lives. */
@@ -393,6 +401,7 @@ public final class SessionTable {
   private void add(Session row) {
     sessions.add(row);
     byNonce.put(row.nonce, row.id);
+    updateIdentity(row);
     earliestExpiryNanos = Math.min(earliestExpiryNanos, row.deadlineNanos(graceNanos));
   }
 
@@ -400,6 +409,15 @@ public final class SessionTable {
     sessions.remove(row.id);
     Long named = byNonce.remove(row.nonce);
     Check.that(named != null && named == row.id, "nonce of session %s named another", row.id);
+    updateIdentity(row);
+  }
+
+  private void updateIdentity(Session changed) {
+    if (IdentityRows.isReserved(changed.nonce)) {
+      Collection<Long> reserved =
+          byNonce.subMap(IdentityRows.CURRENT, true, IdentityRows.LAST, true).values();
+      identity = IdentityRows.of(reserved.stream().map(this::row).toList());
+    }
   }
 
   private Session row(long session) {

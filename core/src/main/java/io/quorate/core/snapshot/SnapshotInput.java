@@ -8,7 +8,6 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -71,16 +70,6 @@ public final class SnapshotInput {
   /** Whether a section of timers and effects follows the state. */
   public boolean hasOutbox() {
     return format == SnapshotOutput.FORMAT_OUTBOX;
-  }
-
-  /**
-   * Writes the whole snapshot with another header, instead of reading it: what it holds becomes the
-   * beginning of another group. Whoever gave the stream answers for its bytes.
-   */
-  public void copyTo(OutputStream out, SnapshotHeader other) throws IOException {
-    Check.that(sections == 0, "%s sections were read before the copy", sections);
-    out.write(SnapshotOutput.encode(other, format));
-    in.transferTo(out);
   }
 
   /** Begins the next section; the stream must be closed before the next call. */

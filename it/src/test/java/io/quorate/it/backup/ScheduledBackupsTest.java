@@ -81,6 +81,26 @@ class ScheduledBackupsTest {
     }
   }
 
+  @Test
+  void backupsOfAnotherGroupWithTheSameNameAreKept() throws IOException {
+    Path backups = folder.resolve("backups");
+    String schedule = "backup { to = \"%s\", every = 1 s, keep = 1 }".formatted(backups);
+    try (QuorateNode unused =
+        TestGroup.of(folder.resolve("lost"), "raft", 1, schedule).start("n1")) {
+      awaitNewer(backups, "");
+    }
+    String ofLostGroup = newest(backups);
+
+    try (QuorateNode unused =
+        TestGroup.of(folder.resolve("new"), "raft", 1, schedule).start("n1")) {
+      awaitNewer(backups, ofLostGroup);
+      String first = newest(backups);
+      Await.until(() -> !names(backups).contains(first), () -> "kept " + names(backups));
+    }
+
+    assertThat(names(backups)).contains(ofLostGroup);
+  }
+
   private static NodeId leader(SortedMap<NodeId, QuorateNode> nodes) {
     Await.until(
         () ->

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
@@ -79,6 +80,7 @@ class RollingUpgradeTest {
           "up-",
           KEYS,
           () -> nodes.forEach(node -> replace(group, client, node, ProductClasses.classPath())));
+      String id = awaitGroupId(group, client);
       assertAnOldClientIsServed(group, released);
       LoadUnderFault.run(
           group,
@@ -90,6 +92,9 @@ class RollingUpgradeTest {
       Contents.assertLoadedOnce(client, "up-", KEYS);
       Contents.assertLoadedOnce(client, "old-", 50);
       group.awaitCaughtUp(client);
+
+      nodes.forEach(node -> replace(group, client, node, ProductClasses.classPath()));
+      assertThat(awaitGroupId(group, client)).as("the old release kept the id").isEqualTo(id);
     }
   }
 
@@ -123,6 +128,22 @@ class RollingUpgradeTest {
       group.awaitCaughtUp(client);
       Contents.assertLoadedOnce(client, "up-", KEYS);
     }
+  }
+
+  /** Waits until all three replicas report the same group id, and returns it. */
+  private static String awaitGroupId(ReplicaGroup group, QuorateClient client) {
+    List<String> ids = new ArrayList<>();
+    Await.until(
+        () -> {
+          ids.clear();
+          for (ReplicaReport report : ReplicaGroup.reports(client).values()) {
+            ids.add(report.protocol().details().getOrDefault(GroupIdentity.DETAIL, ""));
+          }
+          return ids.size() == 3 && !ids.contains("");
+        },
+        () -> "the group ids are " + ids + group.output());
+    assertThat(ids).containsOnly(ids.getFirst());
+    return ids.getFirst();
   }
 
   /** Clients may be upgraded last. */

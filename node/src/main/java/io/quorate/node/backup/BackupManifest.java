@@ -3,6 +3,7 @@
 package io.quorate.node.backup;
 
 import io.quorate.api.GroupId;
+import io.quorate.core.group.GroupIdentity;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -29,6 +30,7 @@ import java.util.zip.CRC32C;
  * @param version of that state machine
  * @param sizeBytes length of the content
  * @param sha256 of the content
+ * @param groupId the id of that group; unknown in backups of earlier releases
  */
 public record BackupManifest(
     String release,
@@ -42,13 +44,44 @@ public record BackupManifest(
     String stateMachine,
     int version,
     long sizeBytes,
-    byte[] sha256) {
+    byte[] sha256,
+    GroupIdentity groupId) {
   /** No manifest is longer. */
   public static final int BYTES_MAX = 64 << 10;
 
   private static final int FORMAT = 1;
   private static final String FIRST = "quorate-backup";
   private static final String CHECKSUM = "checksum=";
+
+  /** Describes a backup of a group without an id. */
+  public BackupManifest(
+      String release,
+      GroupId group,
+      String backend,
+      Instant taken,
+      long slot,
+      long epoch,
+      long index,
+      long timeNanos,
+      String stateMachine,
+      int version,
+      long sizeBytes,
+      byte[] sha256) {
+    this(
+        release,
+        group,
+        backend,
+        taken,
+        slot,
+        epoch,
+        index,
+        timeNanos,
+        stateMachine,
+        version,
+        sizeBytes,
+        sha256,
+        GroupIdentity.UNKNOWN);
+  }
 
   /** As it stands before the content. */
   public byte[] encode() {
@@ -67,6 +100,9 @@ public record BackupManifest(
     facts.put(FIRST, Integer.toString(FORMAT));
     facts.put("release", release);
     facts.put("group", group.value());
+    if (groupId.isKnown()) {
+      facts.put("group-id", groupId.toString());
+    }
     facts.put("backend", backend);
     facts.put("taken", taken.toString());
     facts.put("slot", Long.toString(slot));
@@ -132,7 +168,8 @@ public record BackupManifest(
         fact(facts, "state-machine"),
         Integer.parseInt(fact(facts, "state-machine-version")),
         Long.parseLong(fact(facts, "size")),
-        HexFormat.of().parseHex(fact(facts, "sha256")));
+        HexFormat.of().parseHex(fact(facts, "sha256")),
+        GroupIdentity.parse(facts.getOrDefault("group-id", "0")));
   }
 
   private static String fact(Map<String, String> facts, String name) {

@@ -5,6 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.GatewayDirectory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
@@ -77,11 +78,37 @@ final class SimConnections implements GatewayDirectory {
         int payloadBytes,
         ReplySink sink,
         long tag) {
+      submit(
+          GroupIdentity.UNKNOWN,
+          kind,
+          session,
+          sequence,
+          acknowledgedBelow,
+          payload,
+          offset,
+          payloadBytes,
+          sink,
+          tag);
+    }
+
+    @Override
+    public void submit(
+        GroupIdentity openedIn,
+        CommandKind kind,
+        long session,
+        long sequence,
+        long acknowledgedBelow,
+        byte[] payload,
+        int offset,
+        int payloadBytes,
+        ReplySink sink,
+        long tag) {
       byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
       go(
           64L + payloadBytes,
           (door, serverSink, serverTag) ->
               door.submit(
+                  openedIn,
                   kind,
                   session,
                   sequence,

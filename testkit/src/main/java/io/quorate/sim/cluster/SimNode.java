@@ -186,7 +186,7 @@ public final class SimNode implements VirtualHost.Machine {
     CoreObserver watching = new CoreObserver(world, cluster.oracle(), id, rules);
     Membership ownMembers =
         cluster.backend().needs().objects()
-            ? Membership.registered(id)
+            ? Membership.registered(id, own.child("start").nextLong())
             : Membership.read(disk.members(), id, founders, own.child("start").nextLong());
     members = ownMembers;
     StateMachine machine = cluster.newStateMachine(id);

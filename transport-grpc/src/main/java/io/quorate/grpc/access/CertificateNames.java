@@ -75,21 +75,14 @@ public record CertificateNames(Set<String> all) {
   }
 
   /**
-   * Whether this replica may show the certificate: it names the replica, or the host of its
-   * address. While a newcomer's address is not known here, the one that it calls from will do, or a
-   * certificate that it shares with a member.
-   *
-   * @param from where the replica calls from; null if that is not known
+   * Returns true if a replica may use this certificate. For a member, it must name the replica or
+   * the host of its address. Any other replica must share the certificate of a member.
    */
-  public boolean areOf(
-      NodeId replica, SortedMap<NodeId, Endpoint> members, @Nullable Endpoint from) {
+  public boolean areOf(NodeId replica, SortedMap<NodeId, Endpoint> members) {
     Endpoint listens = members.get(replica);
-    if (all.contains(replica.value())) {
-      return true;
-    }
-    return listens != null
-        ? haveHost(listens.host())
-        : from != null && haveHost(from.host()) || areOfAny(members);
+    return listens == null
+        ? areOfAny(members)
+        : all.contains(replica.value()) || haveHost(listens.host());
   }
 
   /** Whether it is the certificate of some member. */

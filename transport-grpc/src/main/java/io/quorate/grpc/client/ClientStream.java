@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -25,6 +26,7 @@ import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.codec.RecordPump;
+import io.quorate.grpc.codec.Records;
 import io.quorate.grpc.codec.RefusalTable;
 import io.quorate.grpc.codec.Reports;
 import io.quorate.grpc.proto.ClientHello;
@@ -48,6 +50,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private static final Logger log = LoggerFactory.getLogger(ClientStream.class);
   private static final int READY_BELOW_BYTES = 256 << 10;
 
+  /** The tag of a record that expects no answer. */
+  private static final long NO_CALL = -1;
+
   /** Told once when the stream is over. */
   interface Owner {
     void onEnd(ClientStream stream, @Nullable ConnectionProblem problem, long lastedNanos);
@@ -70,6 +75,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private volatile Refusal over;
   private @Nullable ConnectionProblem mismatch;
   private long welcomedNanos;
+
+  /** Keeps a command directly behind the record that names its group. */
+  private final Object order = new Object();
+
+  private long announced; // guarded by order
 
   ClientStream(
       ClientConfig config, Endpoint endpoint, int attempt, Duration patience, Owner owner) {
@@ -140,7 +150,13 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     return welcome;
   }
 
+  /**
+   * Queues a call.
+   *
+   * @param openedIn the group of the session that the call names; null if it names none
+   */
   void offer(
+      @Nullable GroupIdentity openedIn,
       int what,
       int detail,
       long first,
@@ -172,8 +188,14 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
               config.limits().callsMax() + " calls to " + endpoint + " are unanswered"));
       return;
     }
-    RecordPump.Offer offer =
-        pump.offer(what, detail, number, first, second, third, payload, offset, payloadBytes);
+    RecordPump.Offer offer;
+    synchronized (order) {
+      offer = announce(openedIn);
+      if (offer == RecordPump.Offer.TAKEN) {
+        offer =
+            pump.offer(what, detail, number, first, second, third, payload, offset, payloadBytes);
+      }
+    }
     if (offer != RecordPump.Offer.TAKEN && table.remove(number)) {
       refuse(
           sink,
@@ -182,6 +204,19 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
               ? Refusal.of(RefusalCode.OVERLOADED, "too much waits to be sent to " + endpoint)
               : over);
     }
+  }
+
+  /** Sends the group of the following session commands, if it differs from the last one. */
+  private RecordPump.Offer announce(@Nullable GroupIdentity openedIn) {
+    if (openedIn == null || openedIn.value() == announced) {
+      return RecordPump.Offer.TAKEN;
+    }
+    RecordPump.Offer offer =
+        pump.offer(Records.What.GROUP, 0, NO_CALL, openedIn.value(), 0, 0, new byte[0], 0, 0);
+    if (offer == RecordPump.Offer.TAKEN) {
+      announced = openedIn.value();
+    }
+    return offer;
   }
 
   static void refuse(ReplySink sink, long tag, Refusal refusal) {

@@ -5,6 +5,7 @@ package io.quorate.grpc.client;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
@@ -189,12 +190,39 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       int payloadBytes,
       ReplySink sink,
       long tag) {
+    submit(
+        GroupIdentity.UNKNOWN,
+        kind,
+        session,
+        sequence,
+        acknowledgedBelow,
+        payload,
+        offset,
+        payloadBytes,
+        sink,
+        tag);
+  }
+
+  @Override
+  public void submit(
+      GroupIdentity openedIn,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
+      long tag) {
     ClientStream present = present();
     if (present == null) {
       ClientStream.refuse(sink, tag, unconnected());
       return;
     }
+    boolean namesSession = kind == CommandKind.SESSION || kind == CommandKind.CLOSE_SESSION;
     present.offer(
+        namesSession ? openedIn : null,
         Records.What.COMMAND,
         kind.number(),
         session,
@@ -258,7 +286,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       ClientStream.refuse(sink, tag, unconnected());
       return;
     }
-    present.offer(what, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
+    present.offer(
+        null, what, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
   }
 
   private Refusal unconnected() {

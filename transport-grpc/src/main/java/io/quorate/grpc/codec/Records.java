@@ -57,6 +57,12 @@ public final class Records {
      */
     public static final int ASK = 6;
 
+    /**
+     * Names the group id of the sessions whose commands follow, in place of a session. It has no
+     * answer. Earlier releases refuse it, and the client ignores that refusal.
+     */
+    public static final int GROUP = 7;
+
     private What() {}
   }
 

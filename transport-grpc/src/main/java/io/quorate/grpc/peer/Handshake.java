@@ -8,6 +8,7 @@ import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;
@@ -16,6 +17,7 @@ import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.proto.MetReplica;
 import io.quorate.grpc.proto.PeerHello;
 import java.util.SortedMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** What two replicas tell each other first, and whether that fits. */
@@ -36,7 +38,8 @@ final class Handshake {
             .setIncarnationHigh(config.incarnation().getMostSignificantBits())
             .setIncarnationLow(config.incarnation().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
-            .setSettingsHash(config.settingsHash());
+            .setSettingsHash(config.settingsHash())
+            .setGroupId(greeting.identity().value());
     Starts starts = greeting.starts();
     if (!starts.isEmpty()) {
       hello
@@ -85,7 +88,13 @@ final class Handshake {
                 new Start(met.getGeneration(), met.getNumber(), met.getId()),
                 met.getAcknowledgedSlot())
             : null,
-        admission(theirs));
+        admission(theirs),
+        new GroupIdentity(theirs.getGroupId()));
+  }
+
+  /** Returns the random id of the process that sent the hello. */
+  static UUID incarnation(PeerHello theirs) {
+    return new UUID(theirs.getIncarnationHigh(), theirs.getIncarnationLow());
   }
 
   private static Admission admission(PeerHello theirs) {

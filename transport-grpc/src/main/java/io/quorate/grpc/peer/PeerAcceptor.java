@@ -9,13 +9,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.CertificateNames;
 import io.quorate.grpc.codec.PeerFrame;
-import java.net.InetSocketAddress;
+import io.quorate.grpc.proto.PeerHello;
 import java.net.SocketAddress;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -33,13 +33,15 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   private final PeerInbox inbox;
   private final TransportStats stats;
   private final Map<SocketAddress, Accepted> byAddress = new ConcurrentHashMap<>();
-  private volatile @Nullable String lastStranger;
+  private final PeerCredentials credentials;
+  private volatile @Nullable String lastRefusal;
 
   PeerAcceptor(PeerConfig config, Peers peers, PeerInbox inbox, TransportStats stats) {
     this.config = config;
     this.peers = peers;
     this.inbox = inbox;
     this.stats = stats;
+    this.credentials = new PeerCredentials(config, peers::addresses);
   }
 
   @Override
@@ -65,6 +67,13 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   @Nullable Accepted beside(ServerCall<?, ?> call) {
     SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     return address == null ? null : byAddress.get(address);
+  }
+
+  private void logRefusal(String text) {
+    if (!text.equals(lastRefusal)) {
+      lastRefusal = text;
+      log.warn("refused a connection: {}", text);
+    }
   }
 
   private static boolean hasCertificate(ServerCall<?, ?> call) {
@@ -122,64 +131,67 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
     }
 
-    private void onHello(PeerFrame.Hello hello) {
+    private void onHello(PeerFrame.Hello frame) {
       if (link != null) {
         fail(new PeerFrame.Malformed("a second handshake"));
         return;
       }
-      NodeId peer = Handshake.sender(config, hello.hello());
-      ConnectionProblem mismatch = Handshake.check(config, null, peers.addresses(), hello.hello());
-      if (mismatch == null && peer != null) {
-        mismatch = impostor(peer);
-      }
-      PeerLink found = peer == null ? null : peers.link(peer);
+      PeerHello hello = frame.hello();
+      NodeId peer = Handshake.sender(config, hello);
+      ConnectionProblem mismatch = Handshake.check(config, null, peers.addresses(), hello);
       if (mismatch != null || peer == null) {
-        String text = mismatch == null ? "not a member" : mismatch.text();
-        if (mismatch != null && found != null) {
-          found.failed(mismatch);
-        } else if (!text.equals(lastStranger)) {
-          lastStranger = text;
-          log.warn("refused a connection: {}", text);
-        }
-        if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {
-          stream.greet(Handshake.own(config)); // the other side will find the same difference
-        }
-        stream.close(Status.FAILED_PRECONDITION.withDescription(text));
+        refuse(peer, mismatch);
+        return;
+      }
+      Executor loop = EventLoops.shared().current();
+      var unused =
+          credentials
+              .check(peer, CertificateNames.of(session))
+              .thenAcceptAsync(
+                  problem ->
+                      problem.ifPresentOrElse(
+                          invalid -> refuse(peer, invalid), () -> meet(peer, hello, loop)),
+                  loop);
+    }
+
+    private void refuse(@Nullable NodeId peer, @Nullable ConnectionProblem mismatch) {
+      PeerLink found = peer == null ? null : peers.link(peer);
+      String text = mismatch == null ? "not a member" : mismatch.text();
+      if (mismatch != null && found != null) {
+        found.failed(mismatch);
+      } else {
+        logRefusal(text);
+      }
+      if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {
+        stream.greet(Handshake.own(config)); // the other side will find the same difference
+      }
+      stream.close(Status.FAILED_PRECONDITION.withDescription(text));
+    }
+
+    private void meet(NodeId peer, PeerHello hello, Executor loop) {
+      if (ended) {
+        return;
+      }
+      PeerLink found = peers.link(peer);
+      UUID incarnation = Handshake.incarnation(hello);
+      if (found != null && found.isConnectedToOtherThan(incarnation)) {
+        // Refused before its start is stored, which would lock the connected process out. If that
+        // one is dead, the keepalive ends its connection, and a later attempt succeeds.
+        String text = "another process with the name " + peer + " is connected to " + config.self();
+        logRefusal(text);
+        stream.close(Status.UNAVAILABLE.withDescription(text));
         return;
       }
       PeerLink met = found == null ? new PeerLink(peer, stats) : found;
       link = met;
-      Executor loop = EventLoops.shared().current();
       inbox.meet(
           peer,
-          Handshake.greeting(hello.hello()),
+          Handshake.greeting(hello),
           loop,
-          refused -> onMet(refused == null ? peers.admit(peer) : met, refused, loop));
+          refused -> onMet(refused == null ? peers.admit(peer) : met, incarnation, refused, loop));
     }
 
-    /**
-     * What is wrong if the certificate is somebody else's, and that counts; null if all is well.
-     */
-    private @Nullable ConnectionProblem impostor(NodeId peer) {
-      if (config.tls() == null || !config.access().rules().namedPeers()) {
-        return null;
-      }
-      CertificateNames names = CertificateNames.of(session);
-      Endpoint listens = peers.addresses().get(peer);
-      Endpoint from = address instanceof InetSocketAddress at ? Endpoint.of(at) : null;
-      return names.areOf(peer, peers.addresses(), from)
-          ? null
-          : new ConnectionProblem(
-              ConnectionProblem.Kind.TLS,
-              "whoever says to be %s shows a certificate of %s: it must name %s%s, unless quorate.access.peers = any"
-                  .formatted(
-                      peer,
-                      String.join(", ", names.all()),
-                      peer,
-                      listens == null ? "" : " or " + listens.host()));
-    }
-
-    private void onMet(PeerLink met, @Nullable String refused, Executor loop) {
+    private void onMet(PeerLink met, UUID incarnation, @Nullable String refused, Executor loop) {
       if (ended) {
         return;
       }
@@ -202,7 +214,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (address != null) {
         byAddress.put(address, this);
       }
-      met.established(stream);
+      met.established(stream, incarnation);
       stream.request();
     }
 

@@ -18,6 +18,7 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.codec.QuorateMethods;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
@@ -236,10 +237,15 @@ final class PeerDialer {
         return;
       }
       Executor loop = EventLoops.shared().current();
-      inbox.meet(peer, Handshake.greeting(hello.hello()), loop, refused -> onMet(refused, loop));
+      UUID incarnation = Handshake.incarnation(hello.hello());
+      inbox.meet(
+          peer,
+          Handshake.greeting(hello.hello()),
+          loop,
+          refused -> onMet(incarnation, refused, loop));
     }
 
-    private void onMet(@Nullable String refused, Executor loop) {
+    private void onMet(UUID incarnation, @Nullable String refused, Executor loop) {
       if (ended) {
         return;
       }
@@ -263,7 +269,7 @@ final class PeerDialer {
       }
       stream.open(loop);
       FastLane.open(channel, config.group(), stream, peer, inbox);
-      link.established(stream);
+      link.established(stream, incarnation);
       stream.request();
     }
 

@@ -9,6 +9,7 @@ import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.rehearsal.BreakRehearsal;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ final class PeerLink {
   private final TransportStats stats;
   private volatile @Nullable PeerStream live;
   private volatile @Nullable ConnectionProblem problem;
+  private @Nullable UUID liveIncarnation; // guarded by this
   private boolean closed;
 
   PeerLink(NodeId peer, TransportStats stats) {
@@ -34,6 +36,11 @@ final class PeerLink {
 
   boolean connected() {
     return live != null;
+  }
+
+  /** Returns true if there is a connection, and it leads to another process than this one. */
+  synchronized boolean isConnectedToOtherThan(UUID incarnation) {
+    return live != null && !incarnation.equals(liveIncarnation);
   }
 
   @Nullable ConnectionProblem problem() {
@@ -57,7 +64,7 @@ final class PeerLink {
   }
 
   /** A handshake succeeded: from now on this connection counts, and any older one ends. */
-  void established(PeerStream stream) {
+  void established(PeerStream stream, UUID incarnation) {
     PeerStream older;
     synchronized (this) {
       if (closed) {
@@ -65,6 +72,7 @@ final class PeerLink {
       } else {
         older = live;
         live = stream;
+        liveIncarnation = incarnation;
         problem = null;
         stats.connects.increment();
       }

@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Gateway;
@@ -74,6 +75,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final ReplySink watching = new EventReplies();
   private volatile boolean draining;
   private boolean welcomed;
+  private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
 
   ClientConnection(
       ServerConfig config,
@@ -143,6 +145,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private void calls(Records records) {
     unanswered.getAndIncrement(); // the frame counts, too: the stream must not end within it
     while (records.advance()) {
+      if (records.what() == Records.What.GROUP) {
+        sessionsOpenedIn = new GroupIdentity(records.first());
+        continue;
+      }
       unanswered.getAndIncrement();
       if (draining) {
         refused(
@@ -272,6 +278,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       largeBytes.addAndGet(record.payloadBytes());
     }
     door.submit(
+        sessionsOpenedIn,
         CommandKind.ofNumber(kind),
         record.first(),
         record.second(),

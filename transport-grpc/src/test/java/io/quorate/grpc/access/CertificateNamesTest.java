@@ -18,7 +18,7 @@ final class CertificateNamesTest {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(N1, new Endpoint(host, 7101));
     members.put(NodeId.of("n2"), new Endpoint("n2.example", 7101));
-    return new CertificateNames(Set.of(name)).areOf(N1, members, null);
+    return new CertificateNames(Set.of(name)).areOf(N1, members);
   }
 
   @Test
@@ -34,16 +34,12 @@ final class CertificateNamesTest {
   }
 
   @Test
-  void aNewcomerIsKnownByWhereItCallsFromOrSharesACertificate() {
+  void anUnknownReplicaNeedsTheCertificateOfAMember() {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(N1, new Endpoint("10.0.0.1", 7101));
-    NodeId newcomer = NodeId.of("n4");
-    Endpoint from = new Endpoint("10.0.0.4", 50_000);
-    for (String name : new String[] {"n4", "10.0.0.4", "10.0.0.1"}) {
-      assertThat(new CertificateNames(Set.of(name)).areOf(newcomer, members, from))
-          .as(name)
-          .isTrue();
-    }
-    assertThat(new CertificateNames(Set.of("ann")).areOf(newcomer, members, from)).isFalse();
+    NodeId unknown = NodeId.of("ann");
+
+    assertThat(new CertificateNames(Set.of("10.0.0.1")).areOf(unknown, members)).isTrue();
+    assertThat(new CertificateNames(Set.of("ann", "10.0.0.4")).areOf(unknown, members)).isFalse();
   }
 }

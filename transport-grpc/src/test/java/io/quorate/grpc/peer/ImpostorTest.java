@@ -6,6 +6,12 @@ import static io.quorate.grpc.peer.Replicas.A;
 import static io.quorate.grpc.peer.Replicas.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.grpc.Await;
 import io.quorate.grpc.Certificates;
 import io.quorate.grpc.TlsFiles;
@@ -14,6 +20,8 @@ import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.access.Right;
 import io.quorate.grpc.peer.Replicas.End;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,8 +79,52 @@ final class ImpostorTest {
     meet(
         client,
         true,
-        "b refuses this node: whoever says to be a shows a certificate of ann, urn:ann: it must"
-            + " name a or 127.0.0.1, unless quorate.access.peers = any");
+        "b refuses this node: the peer that claims to be a has a certificate of ann, urn:ann: it"
+            + " must name a or 127.0.0.1, unless quorate.access.peers = any");
+  }
+
+  @Test
+  void anUnknownPeerIsRefusedUntilAKnownMemberConfirmsIt() {
+    NodeId ann = NodeId.of("ann");
+    try (Replicas group = new Replicas()) {
+      group.bind(A, 0, node);
+      group.bind(B, 0, node);
+      End a = group.end(with(group.config(A), node, true));
+      End b = group.end(with(group.config(B), node, true));
+      group.bind(ann, 0, client);
+      End unknown = group.end(with(group.config(ann), client, true));
+      Admission later = new Admission(900, Admission.Word.MEMBER, 0);
+      unknown.greeting = new Greeting(Starts.NONE, false, 0, null, later);
+      a.start();
+      b.start();
+      unknown.start();
+      Await.until("b has refused", () -> unknown.transport.peerProblems().containsKey(B));
+      assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
+      assertThat(b.transport.connected(ann)).isFalse();
+
+      // Only a learns of the new member; b lags.
+      List<Member> all = new ArrayList<>();
+      group.members.forEach((id, at) -> all.add(new Member(id, Part.VOTER, at.toString(), null)));
+      a.transport.members(all);
+
+      b.awaitConnected(ann);
+    }
+  }
+
+  @Test
+  void aSecondProcessWithTheNameOfAConnectedPeerIsRefusedBeforeItsClaimsAreRead() {
+    try (Replicas group = new Replicas(A, B)) {
+      End original = group.started(A);
+      End b = group.started(B);
+      original.awaitConnected(B);
+      End clone = group.started(A);
+
+      Await.until("b has refused", () -> clone.transport.peerProblems().containsKey(B));
+
+      assertThat(clone.transport.peerProblems().get(B).text())
+          .contains("another process with the name a is connected to b");
+      assertThat(b.greeted).containsExactly(A);
+    }
   }
 
   @Test

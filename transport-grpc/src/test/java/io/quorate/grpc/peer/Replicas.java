@@ -4,6 +4,7 @@ package io.quorate.grpc.peer;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Greeting;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.Await;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,8 @@ final class Replicas implements AutoCloseable {
     final GrpcTransport transport;
     final BlockingQueue<Note> received = new LinkedBlockingQueue<>();
     final List<NodeId> senders = new ArrayList<>();
+    final List<NodeId> greeted = new CopyOnWriteArrayList<>();
+    volatile Greeting greeting = Greeting.NOTHING;
 
     private End(PeerConfig config) {
       transport = new GrpcTransport(config, new Note.Codec());
@@ -56,6 +60,17 @@ final class Replicas implements AutoCloseable {
     public synchronized void onMessage(NodeId from, ProtocolMessage message) {
       senders.add(from);
       received.add((Note) message);
+    }
+
+    @Override
+    public Greeting greeting(NodeId to) {
+      return greeting;
+    }
+
+    @Override
+    public @Nullable String meet(NodeId from, Greeting theirs) {
+      greeted.add(from);
+      return null;
     }
 
     void send(NodeId to, Note... notes) {

@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group;
+
+import java.util.HexFormat;
+
+/**
+ * The group id: a random number that distinguishes groups with the same name. A group gets it from
+ * its first leader and keeps it for life. A group that is restored from a backup gets a new one.
+ *
+ * @param value 0 if the id is not known; otherwise at least {@link #MIN}
+ */
+public record GroupIdentity(long value) {
+  /** The smallest id. The 62 bits below it are random. */
+  public static final long MIN = 1L << 62;
+
+  /** Stands for the id of a group that has none yet, or whose replica does not report it. */
+  public static final GroupIdentity UNKNOWN = new GroupIdentity(0);
+
+  /** The key of the id among the details of a replica's status. */
+  public static final String DETAIL = "group_id";
+
+  /** Creates an id from 64 random bits. */
+  public static GroupIdentity of(long randomBits) {
+    return new GroupIdentity(MIN | randomBits >>> 2);
+  }
+
+  /**
+   * Parses the result of {@link #toString}.
+   *
+   * @throws IllegalArgumentException if the text is not a hexadecimal number
+   */
+  public static GroupIdentity parse(String text) {
+    return new GroupIdentity(HexFormat.fromHexDigitsToLong(text));
+  }
+
+  /** Returns false for {@link #UNKNOWN}. */
+  public boolean isKnown() {
+    return value != 0;
+  }
+
+  /** Returns true if both ids are known and belong to different groups. */
+  public boolean conflictsWith(GroupIdentity other) {
+    return isKnown() && other.isKnown() && value != other.value;
+  }
+
+  @Override
+  public String toString() {
+    return HexFormat.of().toHexDigits(value);
+  }
+}

@@ -1,0 +1,165 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.protocol.ReplicaStatus;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Handshakes between replicas of two groups that use the same names. */
+final class OtherGroupTest {
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+  private static final List<NodeId> ALL = List.of(N1, N2, N3);
+  private static final GroupIdentity PRODUCTION = GroupIdentity.of(100);
+  private static final GroupIdentity TEST = GroupIdentity.of(200);
+
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  /** A data directory and the replica that runs on it. */
+  private final class Node implements SmallFile {
+    private final NodeId self;
+    private byte @Nullable [] disk;
+    private Membership replica;
+
+    Node(NodeId self, GroupIdentity id) {
+      this.self = self;
+      replica = start();
+      replica.identify(id);
+    }
+
+    Membership start() {
+      replica = Membership.read(this, self, ALL, random.nextLong());
+      replica.begin(
+          () -> new ReplicaStatus(self, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
+      return replica;
+    }
+
+    /** Returns why this replica refuses the other one; null if it does not. */
+    @Nullable String handshake(Node other) {
+      Greeting ours = replica.greeting(other.self);
+      Greeting theirs = other.replica.greeting(self);
+      String unused = other.replica.meet(self, ours);
+      return replica.meet(other.self, theirs);
+    }
+
+    @Override
+    public byte @Nullable [] read() {
+      return disk;
+    }
+
+    @Override
+    public void replace(byte[] bytes) {
+      disk = bytes;
+    }
+  }
+
+  /** Returns n1 and n2 of a group, which have met. */
+  private List<Node> group(GroupIdentity id) {
+    Node n1 = new Node(N1, id);
+    Node n2 = new Node(N2, id);
+    assertThat(n1.handshake(n2)).isNull();
+    return List.of(n1, n2);
+  }
+
+  private static void assertRejectedWithoutTrace(Node production, Node other, String reason) {
+    byte @Nullable [] before = production.disk;
+
+    assertThat(production.handshake(other)).contains(reason);
+
+    assertThat(production.disk).isEqualTo(before);
+    assertThat(production.replica.aside()).isNull();
+  }
+
+  @Test
+  void theIdSurvivesARestart() {
+    assertThat(new Node(N1, PRODUCTION).start().identity()).isEqualTo(PRODUCTION);
+  }
+
+  @Test
+  void aReplicaOfAnotherGroupIsRejected() {
+    List<Node> production = group(PRODUCTION);
+    Node other = group(TEST).getFirst();
+
+    assertRejectedWithoutTrace(production.getLast(), other, "n1 belongs to another group");
+
+    assertThat(other.replica.aside()).isNull();
+    assertThat(production.getFirst().handshake(production.getLast())).isNull();
+  }
+
+  @Test
+  void groupsWithoutIdsAreToldApartByTheirStarts() {
+    assertRejectedWithoutTrace(
+        group(GroupIdentity.UNKNOWN).getLast(),
+        group(GroupIdentity.UNKNOWN).getFirst(),
+        "n2 remembers start 1");
+  }
+
+  @Test
+  void aGroupRestoredFromABackupDoesNotStopTheOriginal() {
+    Node restored = new Node(N1, GroupIdentity.UNKNOWN);
+    RestoredMembers.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
+    restored.start();
+
+    assertRejectedWithoutTrace(group(PRODUCTION).getLast(), restored, "another group");
+  }
+
+  @Test
+  void aLaterMembershipOfAnotherGroupRemovesNoReplica() {
+    Node other = new Node(NodeId.of("n4"), TEST);
+    other.replica.committed(900, Configuration.ofVoters(List.of(other.self)));
+
+    assertRejectedWithoutTrace(group(PRODUCTION).getLast(), other, "another group");
+  }
+
+  @Test
+  void aSurvivorStopsAMajorityThatBootstrappedAgainOnEmptyDisks() {
+    Node survivor = group(PRODUCTION).getFirst();
+    Node n2 = new Node(N2, TEST);
+    assertThat(n2.handshake(new Node(N3, TEST))).isNull();
+
+    assertRejectedWithoutTrace(survivor, n2, "another group");
+
+    assertThat(n2.start().aside()).contains("n1 remembers start 1");
+  }
+
+  @Test
+  void aSurvivorStopsOldCopiesThatAdoptedAnotherId() {
+    List<Node> group = group(GroupIdentity.UNKNOWN);
+    Node survivor = group.getFirst();
+    Node n2 = group.getLast();
+    byte @Nullable [] copy = n2.disk;
+    n2.start().identify(PRODUCTION);
+    survivor.replica.identify(PRODUCTION);
+    assertThat(survivor.handshake(n2)).isNull();
+
+    n2.disk = copy;
+    n2.start().identify(TEST);
+
+    assertThat(survivor.handshake(n2)).isNotNull();
+    assertThat(n2.replica.aside()).contains("n1 remembers start 2");
+  }
+
+  @Test
+  void replicasOfDifferentBucketsRejectEachOther() {
+    Membership production = Membership.registered(N2, 2);
+    Membership other = Membership.registered(N1, 1);
+    production.identify(PRODUCTION);
+    assertThat(production.meet(N1, other.greeting(N2))).isNull();
+
+    other.identify(TEST);
+
+    assertThat(production.meet(N1, other.greeting(N2))).contains("another group");
+  }
+}

@@ -1,0 +1,108 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.backup;
+
+import static io.quorate.it.backup.Diary.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.Session;
+import io.quorate.api.error.SessionExpired;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.it.process.Await;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Groups with the same name and addresses are told apart by their ids. */
+@Timeout(120)
+class GroupIdTest {
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void sessionsOfADeletedGroupDoNotActOnThoseOfTheNewOne(String backend) throws IOException {
+    TestGroup group = TestGroup.of(folder, backend, 1, "");
+    try (QuorateClient client = group.connect()) {
+      Session writes;
+      Session closes;
+      try (QuorateNode node = group.start("n1")) {
+        writes = client.log().openSession().join();
+        closes = client.log().openSession().join();
+        writes.submit(bytes("old")).join();
+        assertThat(TestGroup.diary(node)).isEqualTo("old");
+      }
+      deleteData();
+
+      try (QuorateNode node = group.start("n1")) {
+        Session first = client.log().openSession().join();
+        Session second = client.log().openSession().join();
+        assertThat(List.of(first.id(), second.id())).containsExactly(writes.id(), closes.id());
+        first.submit(bytes("a")).join();
+        first.submit(bytes("b")).join();
+
+        closes.close();
+        assertThatThrownBy(() -> writes.submit(bytes("lost")).join())
+            .hasCauseInstanceOf(SessionExpired.class)
+            .hasMessageContaining("another group");
+        second.submit(bytes("c")).join();
+
+        assertThat(TestGroup.diary(node)).isEqualTo("a b c");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "s3"})
+  void aRestoredGroupHasANewIdAndKeepsItsSessions(String backend) throws IOException {
+    TestGroup group = TestGroup.of(folder, backend, 1, "");
+    String backup = folder.resolve("backup").toString();
+    try (QuorateClient client = group.connect()) {
+      String id;
+      try (QuorateNode node = group.start("n1")) {
+        id = awaitId(node); // although no client has called
+        assertThat(node.status().sessions()).isZero();
+      }
+      Session session;
+      try (QuorateNode node = group.start("n1")) {
+        session = client.log().openSession().join();
+        session.submit(bytes("before")).join();
+        assertThat(awaitId(node)).isEqualTo(id);
+        assertThat(group.backUp(backup).groupId()).hasToString(id);
+      }
+      deleteData();
+      group.restore(backup);
+
+      try (QuorateNode node = group.start("n1")) {
+        session.submit(bytes("after")).join();
+
+        assertThat(TestGroup.diary(node)).isEqualTo("before after");
+        assertThat(awaitId(node)).isNotEqualTo(id);
+      }
+    }
+  }
+
+  private void deleteData() throws IOException {
+    for (String name : List.of("data", "bucket")) {
+      if (Files.exists(folder.resolve(name))) {
+        Files.move(folder.resolve(name), folder.resolve("deleted-" + name));
+      }
+    }
+  }
+
+  private static String awaitId(QuorateNode node) {
+    Await.until(() -> !id(node).isEmpty(), () -> "no group id in " + node.status());
+    return id(node);
+  }
+
+  private static String id(QuorateNode node) {
+    return node.status().protocol().details().getOrDefault(GroupIdentity.DETAIL, "");
+  }
+}
