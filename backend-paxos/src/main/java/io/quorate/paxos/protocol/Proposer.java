@@ -307,11 +307,16 @@ final class Proposer {
       out.trace(new Trace.Ignored(from, promise.name(), "no such ballot is asked for"));
       return;
     }
-    open.promises.put(from, promise);
+    // The first promise stays: a Fetched in flight was read under its commit slot, or a later one.
+    open.promises.putIfAbsent(from, promise);
     choose(open, now, out);
   }
 
-  /** An acceptor sends accepted entries that are not here. */
+  /**
+   * Handles entries from an acceptor. Those above the commit slot in its own promise are only its
+   * votes, even if another acceptor has reported these slots as decided. Rule: Learn only what the
+   * sender knows to be decided.
+   */
   void onFetched(NodeId from, Fetched answer, Now now, Effects out) {
     Bid open = bid;
     if (open == null || open.taken || answer.ballot() != open.ballot) {
@@ -319,7 +324,8 @@ final class Proposer {
       return;
     }
     long before = log.commit();
-    long decided = commitOf(furthest(open));
+    Promise promise = open.promises.get(from);
+    long decided = promise == null ? 0 : promise.commit();
     for (Entry entry : answer.entries()) {
       if (entry.slot() <= decided && entry.slot() == log.commit() + 1) {
         log.learn(entry, now, out);

@@ -205,4 +205,22 @@ final class PaxosMutants {
         "unneeded(now), now",
         "applied, now");
   }
+
+  /** A proposer commits one acceptor's votes because another acceptor reports a higher commit. */
+  static SourceMutant fetchedVotesLearned() {
+    return mutant(
+        "commit fetched votes (rule: Learn only what the sender knows to be decided)",
+        PROPOSER,
+        "promise == null ? 0 : promise.commit()",
+        "commitOf(furthest(open))");
+  }
+
+  /** A repeated promise raises the commit slot for entries that were sent before it. */
+  static SourceMutant repeatedPromiseCounted() {
+    return mutant(
+        "replace a promise (rule: Learn only what the sender knows to be decided)",
+        PROPOSER,
+        "open.promises.putIfAbsent(from, promise);",
+        "open.promises.put(from, promise);");
+  }
 }

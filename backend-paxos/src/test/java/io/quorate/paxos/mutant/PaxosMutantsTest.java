@@ -110,6 +110,16 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposeTest.class,
             "whoRefusesALaggardAsksAboveItsBallot",
             "above what"),
+        story(
+            PaxosMutants.fetchedVotesLearned(),
+            ProposeTest.class,
+            "fetchedVotesAreNotDecidedByAnotherAcceptorsPromise",
+            "not the decided value"),
+        story(
+            PaxosMutants.repeatedPromiseCounted(),
+            ProposeTest.class,
+            "fetchedVotesAreNotDecidedByARepeatedPromise",
+            "before it learned"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -205,4 +205,32 @@ public final class ProposeTest {
 
     assertThat(f.pass(5_000).bid()).as("above what n2 may have promised n3").isEqualTo(10);
   }
+
+  @Test // Rule: Learn only what the sender knows to be decided
+  public void fetchedVotesAreNotDecidedByAnotherAcceptorsPromise() {
+    Fixture f = Fixture.ofThree().receive(N2, new Outbid(0, 2));
+    long ballot = f.bid();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
+
+    f.receive(N3, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, new Fetched(ballot, entries(1))).persist();
+    assertThat(f.out().commits).as("the vote of n2 is not the decided value").isEmpty();
+
+    f.receive(N3, new Fetched(ballot, entries(2))).persist();
+    assertThat(f.out().commits).containsExactly(1L);
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of ballot 2");
+  }
+
+  @Test // Rule: Learn only what the sender knows to be decided
+  public void fetchedVotesAreNotDecidedByARepeatedPromise() {
+    Fixture f = Fixture.ofThree().receive(N2, new Outbid(0, 2));
+    long ballot = f.bid();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+
+    f.receive(N2, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, new Fetched(ballot, entries(1))).persist();
+
+    assertThat(f.out().commits).as("n2 sent this before it learned slot 1").isEmpty();
+  }
 }
