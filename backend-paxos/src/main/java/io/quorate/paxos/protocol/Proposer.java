@@ -71,6 +71,7 @@ final class Proposer {
   private long heardNanos;
   private long heardBallot;
   private long highest;
+  private long highestRequested;
   private int unanswered;
   private boolean gaveWay;
   private @Nullable Bid bid;
@@ -118,10 +119,13 @@ final class Proposer {
         now.monotonicNanos() + longer + (wait << Math.clamp(unanswered - 1, 0, BACK_OFF_MAX));
   }
 
-  /** The highest ballot that anybody may have promised as far as this replica knows. */
+  /**
+   * Returns the highest ballot that this replica has promised or asked for. Abandoned attempts
+   * count, because their promises may still be in flight and the ballot may be asked for again.
+   * Rule: Count a promise only for the attempt that asked for it.
+   */
   long highest() {
-    Bid own = bid;
-    return Math.max(log.promised(), own == null ? 0 : own.ballot);
+    return Math.max(log.promised(), highestRequested);
   }
 
   /** Somebody else has a promise, and time to win; once, since it may have no chance. */
@@ -259,6 +263,7 @@ final class Proposer {
     long ballot = Math.max(highest, log.promised()) + 1;
     Bid next = new Bid(ballot, insists, now.monotonicNanos());
     bid = next;
+    highestRequested = ballot;
     nameVoters(next);
     standing.become(
         Role.CANDIDATE,

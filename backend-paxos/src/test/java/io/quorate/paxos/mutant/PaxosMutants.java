@@ -223,4 +223,13 @@ final class PaxosMutants {
         "open.promises.putIfAbsent(from, promise);",
         "open.promises.put(from, promise);");
   }
+
+  /** A promise that was made before a disk was lost counts for a later attempt at its ballot. */
+  static SourceMutant stalePromiseCounted() {
+    return mutant(
+        "count a stale promise (rule: Count a promise only for the attempt that asked for it)",
+        PROPOSER,
+        "Math.max(log.promised(), highestRequested)",
+        "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
+  }
 }

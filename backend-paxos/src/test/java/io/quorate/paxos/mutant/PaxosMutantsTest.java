@@ -12,6 +12,7 @@ import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposeTest;
 import io.quorate.paxos.story.DamagedLogStoriesTest;
 import io.quorate.paxos.story.MemberStoriesTest;
+import io.quorate.paxos.story.StalePromiseTest;
 import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
@@ -120,6 +121,11 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposeTest.class,
             "fetchedVotesAreNotDecidedByARepeatedPromise",
             "before it learned"),
+        story(
+            PaxosMutants.stalePromiseCounted(),
+            StalePromiseTest.class,
+            "aPromiseFromALostDiskDoesNotElectALaterAttempt",
+            "without the committed"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

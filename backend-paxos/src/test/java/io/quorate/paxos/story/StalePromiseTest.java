@@ -1,0 +1,90 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.story;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.paxos.world.PaxosWorlds;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.net.Link;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A promise is still in flight when its sender loses its disk and recovers. */
+public final class StalePromiseTest {
+  private static final Duration SOON = Duration.ofSeconds(2);
+  private static final Duration PROMISE_DELAY = Duration.ofSeconds(8);
+
+  private final Scenario s = Scenario.of(PaxosWorlds.with(PaxosConfig.defaults())).start();
+  private final SimNode leader = s.leader();
+  private final SimNode proposer = s.follower(1);
+  private final SimNode acceptor = s.follower(2);
+
+  @Test // Rule: Count a promise only for the attempt that asked for it
+  public void aPromiseFromALostDiskDoesNotElectALaterAttempt() {
+    long ballot = startAttempt();
+
+    loseDiskAfterPromising(ballot);
+
+    checkThatAWriteSurvivesThePromise();
+  }
+
+  /** Makes the proposer ask for the next ballot while the leader stays in office. */
+  private long startAttempt() {
+    s.await(s.client(1).put(1, 1));
+    s.run(Duration.ofMillis(200));
+    link(proposer, leader).dropKind("Prepare");
+    link(acceptor, proposer).single(1, PROMISE_DELAY.toNanos());
+    long ballot = status(leader).epoch() + 1;
+    leader.order(new AdminCommand.TransferLeadership(proposer.id()));
+    return ballot;
+  }
+
+  private void loseDiskAfterPromising(long ballot) {
+    s.until(() -> status(acceptor).epoch() == ballot, PROMISE_DELAY, "the acceptor promises");
+    link(acceptor, leader).cut(); // the leader does not learn of the promise
+    s.run(Duration.ofMillis(10));
+    acceptor.loseDisk();
+    link(acceptor, leader).mend();
+    link(proposer, leader).passKind("Prepare");
+    s.run(Duration.ofMillis(100));
+    s.restart(acceptor);
+    awaitRecovery(acceptor);
+  }
+
+  private void awaitRecovery(SimNode node) {
+    s.run(Duration.ofMillis(10));
+    s.until(() -> status(node).role() == Role.FOLLOWER, SOON, node.id() + " recovers");
+  }
+
+  /** The others commit a write without the proposer, which keeps asking for a ballot. */
+  private void checkThatAWriteSurvivesThePromise() {
+    link(leader, proposer).cut();
+    link(proposer, leader).cut();
+    s.await(s.client(1).put(1, 2));
+    s.run(PROMISE_DELAY);
+    s.heal();
+    Pending read = s.client(2).get(1);
+    s.await(read);
+    assertThat(read.value()).isEqualTo(2);
+    s.check();
+  }
+
+  private Link link(SimNode from, SimNode to) {
+    return s.cluster().network().link(from.id().value(), to.id().value());
+  }
+
+  private static ReplicaStatus status(SimNode node) {
+    ReplicaStatus status = node.status();
+    if (status == null) {
+      throw new AssertionError(node.id() + " is not running");
+    }
+    return status;
+  }
+}
