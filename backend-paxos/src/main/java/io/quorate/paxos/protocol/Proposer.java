@@ -7,6 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.lead.Patience;
+import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Effects;
@@ -24,6 +25,7 @@ import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -358,8 +360,9 @@ final class Proposer {
     open.promises.values().forEach(promise -> note(promise.votes(), latest));
     TreeMap<Long, Entry> values = new TreeMap<>();
     boolean own = true; // the log so far is what the ballot will propose
-    for (Vote vote : List.copyOf(latest.values())) {
-      long slot = vote.slot();
+    // No value can link to a new no-op, so every slot after the first no-op gets one, too.
+    for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
+      Vote vote = Objects.requireNonNull(latest.get(slot));
       own &= log.matches(slot, vote.epoch());
       if (own && log.hasWhole(slot, vote.epoch())) {
         continue;
@@ -367,6 +370,9 @@ final class Proposer {
       Entry value = valueOf(open, vote);
       NodeId holder = holderOf(open, vote);
       if (value != null) {
+        if (breaksChain(value, values)) {
+          break;
+        }
         values.put(slot, value);
       } else if (holder != null) {
         out.send(new Outgoing(holder, new Fetch(open.ballot, slot, latest.lastKey())));
@@ -375,7 +381,7 @@ final class Proposer {
         out.trace(new Trace.Noted("paxos damage", "nobody has slot " + slot + " whole, so far"));
         return;
       } else {
-        own = false; // a no-op takes its place
+        break; // a no-op takes its place
       }
     }
     if (!log.deciders().widest().isVoter(standing.self())) {
@@ -385,6 +391,16 @@ final class Proposer {
     } else {
       choose(open, now, out);
     }
+  }
+
+  /**
+   * Returns true if a value is known not to link to the value chosen for the slot before it. Such a
+   * value was never committed. Rule: Drop a value that does not link.
+   */
+  private boolean breaksChain(Entry value, TreeMap<Long, Entry> chosen) {
+    Entry before = chosen.get(value.slot() - 1);
+    ChainHash parent = before == null ? log.hashAt(value.slot() - 1) : before.hash();
+    return parent != null && !parent.equals(value.parentHash());
   }
 
   /** The promise of whoever knows most to be decided; null if there is none. */

@@ -232,4 +232,25 @@ final class PaxosMutants {
         "Math.max(log.promised(), highestRequested)",
         "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
   }
+
+  /** The commands of a value that does not link are sealed again in the new ballot. */
+  static SourceMutant oldAttemptRevived() {
+    return mutant(
+            "seal an old attempt again (rule: Drop a value that does not link)",
+            PROPOSER,
+            "if (breaksChain(value, values)) {",
+            "if (false) {")
+        .replace(
+            PAXOS,
+            LOG,
+            "      return links && accept(",
+            """
+            if (!links && slot == last() + 1) {
+              append(Entry.seal(found.frame().clone(), found.kind(), slot, promised,
+                  entries.nextIndex(), found.count(), timeNanos(now), entries.lastHash()));
+              return true;
+            }
+            return links && accept(
+            """);
+  }
 }

@@ -126,6 +126,11 @@ final class PaxosMutantsTest implements MutantSuite {
             StalePromiseTest.class,
             "aPromiseFromALostDiskDoesNotElectALaterAttempt",
             "without the committed"),
+        story(
+            PaxosMutants.oldAttemptRevived(),
+            ProposeTest.class,
+            "anOldAttemptBeyondAGapIsNotRevived",
+            "the old attempt"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

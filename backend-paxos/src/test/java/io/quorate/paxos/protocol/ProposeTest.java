@@ -104,10 +104,7 @@ public final class ProposeTest {
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
     f.receive(N3, promise(f.bid())).persist();
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
-    // What stood behind the gap named what is lost; its commands are sealed anew.
-    assertThat(f.entry(3).epoch()).isEqualTo(f.status().epoch());
-    assertThat(text(f.entry(3))).isEqualTo("slot 3 of ballot 1");
-    assertThat(f.entry(3).firstIndex()).isEqualTo(2);
+    assertThat(f.entry(3).kind()).as("it links to the lost value").isEqualTo(EntryKind.TAKEOVER);
   }
 
   @Test // Rule: Let quorums of both phases meet
@@ -152,7 +149,7 @@ public final class ProposeTest {
   }
 
   @Test // the log goes on behind what is decided, whether memory still has that or not
-  public void aValueIsSealedAgainBehindADecidedSlotThatMemoryHasLetGo() {
+  public void aNoOpFollowsADecidedSlotThatIsNoLongerInMemory() {
     PaxosConfig tiny =
         PaxosConfig.defaults().with(new PaxosConfig.Pipeline(1 << 20, 0, 32, 16L << 20, 1));
     Fixture f = Fixture.ofGroup(3).config(tiny).start().receive(N2, accept(1, 1, 1, 1, 1));
@@ -161,7 +158,7 @@ public final class ProposeTest {
     f.receive(N2, new Promise(ballot, 2, 1, List.of(vote(3, 2, 2))));
     f.receive(N2, new Fetched(ballot, entries(1, 2, 2).subList(2, 3))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
-    assertThat(text(f.entry(3))).isEqualTo("slot 3 of ballot 2");
+    assertThat(f.entry(3).kind()).isEqualTo(EntryKind.TAKEOVER);
     assertThat(f.entry(3).epoch()).isEqualTo(ballot);
   }
 
@@ -232,5 +229,37 @@ public final class ProposeTest {
     f.receive(N2, new Fetched(ballot, entries(1))).persist();
 
     assertThat(f.out().commits).as("n2 sent this before it learned slot 1").isEmpty();
+  }
+
+  @Test // Rule: Drop a value that does not link
+  public void anOldAttemptBeyondAGapIsNotRevived() {
+    Fixture f = Fixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist();
+    f.receive(N3, accept(2, 1, 1, 2)).receive(N3, new Alive(2, 2, 2, 1, Long.MAX_VALUE, 0));
+
+    long ballot = f.persist().pass(5_000).bid();
+    f.receive(N3, new Promise(ballot, 2, 2, List.of())).persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(3).kind()).as("the old attempt").isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test // Rule: Drop a value that does not link
+  public void aValueBeyondAGapIsKeptIfAnotherAcceptorFillsTheGap() {
+    Fixture f = Fixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
+    long ballot = f.bid();
+
+    f.receive(N3, promise(ballot, vote(1, 1, 1), vote(2, 1, 1)));
+    f.receive(N3, new Fetched(ballot, entries(1, 1))).persist();
+
+    assertThat(f.entry(3).hash()).isEqualTo(entries(1, 1, 1).getLast().hash());
+  }
+
+  @Test // Rule: Drop a value that does not link
+  public void aDamagedValueBeyondAGapIsNotWaitedFor() {
+    Fixture f = Fixture.ofThree();
+
+    f.receive(N2, promise(f.bid(), new Vote(2, 1, 1, false))).persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 }

@@ -403,14 +403,13 @@ public final class PaxosLog {
    *
    * <p>Rule: Fill gaps with no-ops.
    *
-   * @param found what was accepted for it in the latest ballot; null if nothing was. If it does not
-   *     link to what stands before, nobody can have applied it, and its commands are sealed anew
-   * @return false if it is not known whether it links
+   * @param found the value to propose again; null for a no-op
+   * @return false if too little is known about the slot before to link the proposal to it
    */
   public boolean propose(long slot, @Nullable Entry found, Now now, Effects out) {
-    ChainHash before = entries.hashAt(slot - 1);
-    if (found != null && (matches(slot, found.epoch()) || found.parentHash().equals(before))) {
-      return accept(promised, found, epochAt(slot - 1), now, out);
+    if (found != null) {
+      boolean links = matches(slot, found.epoch()) || found.parentHash().equals(hashAt(slot - 1));
+      return links && accept(promised, found, epochAt(slot - 1), now, out);
     }
     LogHead end = headAt(slot - 1);
     if (end == null) {
@@ -420,22 +419,15 @@ public final class PaxosLog {
       startTruncation(slot, now, out);
       entries.endAt(end);
     }
-    // A change of members was meant for those of the log that it named.
-    if (found == null || found.kind() == EntryKind.CONFIGURATION) {
-      appendControl(EntryKind.TAKEOVER, new byte[0], now);
-    } else {
-      append(
-          Entry.seal(
-              found.frame().clone(),
-              found.kind(),
-              slot,
-              promised,
-              entries.nextIndex(),
-              found.count(),
-              timeNanos(now),
-              end.hash()));
-    }
+    appendControl(EntryKind.TAKEOVER, new byte[0], now);
     return true;
+  }
+
+  /** Returns the chain hash of a slot, or null if it is not in memory. */
+  public @Nullable ChainHash hashAt(long slot) {
+    ChainHash known = entries.hashAt(slot);
+    LogHead end = known == null ? headAt(slot) : null;
+    return end == null ? known : end.hash();
   }
 
   /** The log as it would end with this slot, null if that is not at hand. */
