@@ -352,7 +352,8 @@ public final class PaxosReplica implements ReplicaCore {
       if (!leading.spares(peer)) {
         supplier.propose(peer, question, now, out);
       }
-    } else if (from.equals(log.promisedTo())) {
+    } else if (from.equals(log.promisedTo()) && standing.isWhole()) {
+      // After lost writes, the log may not be the one that the promise described.
       supplier.tell(from, question, out);
     }
   }

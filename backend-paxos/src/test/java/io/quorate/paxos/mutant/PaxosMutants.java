@@ -253,4 +253,36 @@ final class PaxosMutants {
             return links && accept(
             """);
   }
+
+  /** After lost writes, the stored renewals and commit marker are applied to replaced entries. */
+  static SourceMutant lostTruncationTrusted() {
+    return mutant(
+            "trust the log after a lost tail (rule: Distrust the log after lost writes)",
+            LOG,
+            "memory.isWhole() ? hard.renewals() : List.<Renewal>of()",
+            "hard.renewals()")
+        .replace(
+            PAXOS,
+            LOG,
+            "memory.isWhole() ? entries.everCommitted() : commit()",
+            "entries.everCommitted()");
+  }
+
+  /** After lost writes, a replica takes its replaced entries for the committed ones. */
+  static SourceMutant commitMarkerTrusted() {
+    return mutant(
+        "trust the commit marker after a lost tail (rule: Distrust the log after lost writes)",
+        LOG,
+        "memory.isWhole() ? entries.everCommitted() : commit()",
+        "entries.everCommitted()");
+  }
+
+  /** After lost writes, an acceptor sends replaced entries to a proposer. */
+  static SourceMutant replacedEntrySupplied() {
+    return mutant(
+        "answer a Fetch after a lost tail (rule: Distrust the log after lost writes)",
+        REPLICA,
+        "from.equals(log.promisedTo()) && standing.isWhole()",
+        "from.equals(log.promisedTo())");
+  }
 }

@@ -8,6 +8,7 @@ import io.quorate.paxos.protocol.AcceptTest;
 import io.quorate.paxos.protocol.CompactionTest;
 import io.quorate.paxos.protocol.DecideTest;
 import io.quorate.paxos.protocol.LeaseTest;
+import io.quorate.paxos.protocol.LostTruncationTest;
 import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposeTest;
 import io.quorate.paxos.story.DamagedLogStoriesTest;
@@ -131,6 +132,21 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposeTest.class,
             "anOldAttemptBeyondAGapIsNotRevived",
             "the old attempt"),
+        story(
+            PaxosMutants.lostTruncationTrusted(),
+            LostTruncationTest.class,
+            "aReplacedEntryIsNeitherAcknowledgedNorCommitted",
+            "the replaced entry"),
+        story(
+            PaxosMutants.commitMarkerTrusted(),
+            LostTruncationTest.class,
+            "aReplacedEntryBelowTheCommitMarkerIsReplacedAgain",
+            "the leader's log"),
+        story(
+            PaxosMutants.replacedEntrySupplied(),
+            LostTruncationTest.class,
+            "aReplacedEntryIsNotSentToAProposer",
+            "n2 was told"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,12 @@ final class Fixture {
   Fixture memory(Memory found) {
     memory = found;
     return this;
+  }
+
+  /** Puts an earlier log back under the newest hard state and commit marker, as a lost tail does. */
+  Fixture revertLogTo(List<Entry> earlier) {
+    Objects.requireNonNull(store).write(List.of(new DurableWrite(0, null, 1, null, earlier)));
+    return memory(Memory.END_LOST);
   }
 
   /** The next start cannot read this slot. */

@@ -89,7 +89,9 @@ public final class PaxosLog {
     if (found.compareTo(memory) > 0) {
       remember(found);
     }
-    for (Renewal each : hard.renewals()) {
+    // A renewal names slots, not entries, and lost writes may have replaced the entries there.
+    // Rule: Distrust the log after lost writes.
+    for (Renewal each : memory.isWhole() ? hard.renewals() : List.<Renewal>of()) {
       renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
     // Beside an entry of the log, too: what is ahead was accepted later, and is a vote as well.
@@ -217,8 +219,16 @@ public final class PaxosLog {
   /** Whether an entry of this epoch at this slot is not the one that is known to be decided. */
   public boolean contradicts(long slot, long epoch) {
     return slot > base().slot()
-        && slot <= Math.min(entries.everCommitted(), last())
+        && slot <= Math.min(knownCommitted(), last())
         && epochAt(slot) != epoch;
+  }
+
+  /**
+   * Returns the last slot whose entry in this log is known to be committed. After lost writes, the
+   * stored commit marker may describe other entries. Rule: Distrust the log after lost writes.
+   */
+  private long knownCommitted() {
+    return memory.isWhole() ? entries.everCommitted() : commit();
   }
 
   /** Ballot in which the entry of a slot in the log was accepted last. */
@@ -338,10 +348,10 @@ public final class PaxosLog {
    */
   private void startTruncation(long slot, Now now, Effects out) {
     Check.that(
-        slot > entries.everCommitted(),
+        slot > knownCommitted(),
         "truncation from %s reaches into what is committed, %s",
         slot,
-        entries.everCommitted());
+        knownCommitted());
     if (entries.changed()) {
       flush(now, out); // a truncation is a write of its own
     }
