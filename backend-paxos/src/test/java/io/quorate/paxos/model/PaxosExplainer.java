@@ -151,7 +151,7 @@ final class PaxosExplainer implements Explainer {
   private SortedMap<Long, Cast> accepted(HardState state, Chain log, long commit) {
     TreeMap<Long, Cast> accepted = new TreeMap<>();
     for (Chain entry = log; entry != null && entry.slot() > commit; entry = entry.before()) {
-      long in = entry.epoch();
+      long in = log.epoch();
       for (HardState.Renewal renewal : state.renewals()) {
         in = renewal.through() >= entry.slot() ? Math.max(in, renewal.ballot()) : in;
       }

@@ -182,7 +182,11 @@ final class Specification {
       Cast before = self.accepted.get(slot);
       boolean same = before != null && before.in == cast.in && before.entry.equals(cast.entry);
       boolean isProposed = cast.in == self.promised && cast.entry.begins(proposed);
-      allow(same || isProposed, node, "Accept", cast + " in ballot " + self.promised);
+      // An entry that waited beyond a gap takes the entries before it into its ballot.
+      boolean isImplied =
+          self.accepted.tailMap(slot + 1).values().stream()
+              .anyMatch(later -> later.in == cast.in && cast.entry.begins(later.entry));
+      allow(same || isProposed || isImplied, node, "Accept", cast + " in ballot " + self.promised);
     });
     self.accepted
         .tailMap(commit + 1)

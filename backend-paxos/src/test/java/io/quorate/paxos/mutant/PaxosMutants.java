@@ -285,4 +285,13 @@ final class PaxosMutants {
         "from.equals(log.promisedTo()) && standing.isWhole()",
         "from.equals(log.promisedTo())");
   }
+
+  /** A slot that was acknowledged in one ballot is reported as accepted in an earlier one. */
+  static SourceMutant voteUnderstated() {
+    return mutant(
+        "report the ballot that sealed an entry (rule: Report every vote in the ballot that counted it)",
+        LOG,
+        "Math.max(entries.lastEpoch(), renewal == null",
+        "Math.max(epochAt(slot), renewal == null");
+  }
 }

@@ -147,6 +147,11 @@ final class PaxosMutantsTest implements MutantSuite {
             LostTruncationTest.class,
             "aReplacedEntryIsNotSentToAProposer",
             "n2 was told"),
+        story(
+            PaxosMutants.voteUnderstated(),
+            AcceptTest.class,
+            "anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot",
+            "ballot 4"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

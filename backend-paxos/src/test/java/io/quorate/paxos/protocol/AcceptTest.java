@@ -106,4 +106,17 @@ public final class AcceptTest {
     n1.step(new Event.SnapshotReceived(snapshot, 4, true));
     assertThat(n1.out().members).as("the members of the snapshot").endsWith(LogWithLearner.MEMBERS);
   }
+
+  @Test // Rule: Report every vote in the ballot that counted it
+  public void anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot() {
+    Fixture f = Fixture.ofThree().receive(N2, accept(3, 2, 1, 3));
+    f.receive(N3, accept(5, 3, 1, 3, 5)).receive(N3, accept(5, 1, 1)).persist();
+    assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(5, 3));
+
+    f.start().receive(N2, new Prepare(6, 3, 0, false)).persist();
+
+    assertThat(f.lastTo(N2, Promise.class).votes())
+        .as("a value of ballot 4 must not win slot 2")
+        .containsExactly(vote(1, 5, 1), vote(2, 5, 3), vote(3, 5, 5));
+  }
 }

@@ -231,10 +231,14 @@ public final class PaxosLog {
     return memory.isWhole() ? entries.everCommitted() : commit();
   }
 
-  /** Ballot in which the entry of a slot in the log was accepted last. */
+  /**
+   * Returns the ballot in which the entry of a slot in the log was accepted last. The leader that
+   * sealed the last entry proposed all entries before it, and {@link #through} acknowledges them to
+   * it. Rule: Report every vote in the ballot that counted it.
+   */
   private long acceptedIn(long slot) {
     Map.Entry<Long, Long> renewal = renewals.ceilingEntry(slot);
-    return Math.max(epochAt(slot), renewal == null ? 0 : renewal.getValue());
+    return Math.max(entries.lastEpoch(), renewal == null ? 0 : renewal.getValue());
   }
 
   /** Last slot up to which the log is decided, or accepted in this ballot. */
