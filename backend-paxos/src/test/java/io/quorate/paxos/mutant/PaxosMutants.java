@@ -294,4 +294,22 @@ final class PaxosMutants {
         "Math.max(entries.lastEpoch(), renewal == null",
         "Math.max(epochAt(slot), renewal == null");
   }
+
+  /** The ballot of a vote is forgotten before the commit marker is durable. */
+  static SourceMutant renewalDroppedAtCommit() {
+    return mutant(
+        "drop renewals at a commit (rule: Report every vote in the ballot that counted it)",
+        LOG,
+        "entries.commitTo(slot);",
+        "entries.commitTo(slot); renewals.headMap(slot, true).clear();");
+  }
+
+  /** A snapshot erases the ballots of the votes after it. */
+  static SourceMutant renewalDroppedAtSnapshot() {
+    return mutant(
+        "drop renewals at a snapshot (rule: Report every vote in the ballot that counted it)",
+        LOG,
+        "if (!entries.beginBehind(received)) {",
+        "if (!entries.beginBehind(received) || true) {");
+  }
 }

@@ -152,6 +152,16 @@ final class PaxosMutantsTest implements MutantSuite {
             AcceptTest.class,
             "anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot",
             "ballot 4"),
+        story(
+            PaxosMutants.renewalDroppedAtCommit(),
+            AcceptTest.class,
+            "aVoteKeepsItsBallotIfTheCommitMarkerIsLost",
+            ""),
+        story(
+            PaxosMutants.renewalDroppedAtSnapshot(),
+            AcceptTest.class,
+            "aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry",
+            ""),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -8,6 +8,7 @@ import static io.quorate.paxos.protocol.Fixture.accept;
 import static io.quorate.paxos.protocol.Fixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -118,5 +119,29 @@ public final class AcceptTest {
     assertThat(f.lastTo(N2, Promise.class).votes())
         .as("a value of ballot 4 must not win slot 2")
         .containsExactly(vote(1, 5, 1), vote(2, 5, 3), vote(3, 5, 5));
+  }
+
+  @Test // Rule: Report every vote in the ballot that counted it
+  public void aVoteKeepsItsBallotIfTheCommitMarkerIsLost() {
+    Fixture f = Fixture.ofThree().receive(N3, accept(5, 1, 1)).receive(N3, alive(5, 2, 1));
+    f.pass(5_000).receive(N2, new Prepare(6, 1, 0, false)).persist();
+
+    f.withoutCommitMarker().start().receive(N2, new Prepare(7, 1, 0, false)).persist();
+
+    assertThat(f.lastTo(N2, Promise.class).votes()).containsExactly(vote(1, 5, 1));
+  }
+
+  @Test // Rule: Report every vote in the ballot that counted it
+  public void aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry() {
+    SnapshotRef snapshot =
+        Fixture.snapshot(
+            Fixture.entries(1, 1).getLast(), Configuration.ofVoters(List.of(Fixture.N1, N2, N3)));
+    Fixture f = Fixture.ofThree().receive(N3, accept(5, 1, 1, 1, 1)).persist().damaged(1).start();
+    f.receive(N3, new SnapshotChunk(5, snapshot, 0, new byte[4]));
+    f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
+
+    f.pass(5_000).receive(N2, new Prepare(6, 3, 2, false)).persist();
+
+    assertThat(f.lastTo(N2, Promise.class).votes()).containsExactly(vote(3, 5, 1));
   }
 }

@@ -8,11 +8,13 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Memory;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
@@ -54,6 +56,7 @@ final class Fixture {
   private @Nullable PaxosReplica core;
   private @Nullable LogStore store;
   private Memory memory = Memory.WHOLE;
+  private boolean commitMarkerLost;
   private long nanos = 1_000_000_000L;
   private long nextRead = 1;
 
@@ -90,6 +93,12 @@ final class Fixture {
     return memory(Memory.END_LOST);
   }
 
+  /** Later starts find no commit marker, as after a power loss before it was synced. */
+  Fixture withoutCommitMarker() {
+    commitMarkerLost = true;
+    return this;
+  }
+
   /** The next start cannot read this slot. */
   Fixture damaged(long slot) {
     disk.corrupt(slot, 110);
@@ -114,7 +123,7 @@ final class Fixture {
             found.configurations(),
             found.snapshot(),
             memory,
-            found.committed());
+            commitMarkerLost ? 0 : found.committed());
     core = new PaxosReplica(new Seat(GroupId.of("g"), N1, members, new Random(7)), config);
     core().restore(state, now(), out);
     return this;
@@ -254,6 +263,20 @@ final class Fixture {
       parent = entry.hash();
     }
     return entries;
+  }
+
+  /** A snapshot of four bytes that ends with this entry. */
+  static SnapshotRef snapshot(Entry last, Configuration members) {
+    return new SnapshotRef(
+        "s" + last.slot(),
+        last.slot(),
+        last.epoch(),
+        last.hash(),
+        last.lastIndex(),
+        last.timeFloorNanos(),
+        members.encode(),
+        4,
+        new byte[32]);
   }
 
   /** A leader asks for the last of these entries to be accepted, from a slot on. */

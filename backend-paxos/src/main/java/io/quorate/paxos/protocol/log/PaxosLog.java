@@ -514,7 +514,7 @@ public final class PaxosLog {
     Entry last = view().get(slot);
     decided = last == null ? decided : LogHead.of(last);
     entries.commitTo(slot);
-    renewals.headMap(slot, true).clear();
+    // The renewals stay: after a crash the commit marker may be older than the hard state.
     ahead.headMap(slot, true).clear();
   }
 
@@ -526,9 +526,10 @@ public final class PaxosLog {
 
   /** Lets the log begin behind a complete snapshot from elsewhere. */
   public void beginBehind(SnapshotRef received) {
-    entries.beginBehind(received);
+    if (!entries.beginBehind(received)) {
+      renewals.clear(); // their entries are gone
+    }
     snapshot = received;
-    renewals.clear();
     ahead.headMap(received.slot(), true).clear();
     hardStateChanged = true;
   }
