@@ -51,6 +51,10 @@ final class Proposer {
     private final TreeMap<Long, Entry> fetched = new TreeMap<>();
     private final TreeSet<NodeId> asked = new TreeSet<>();
     private final List<Configuration> deciding = new ArrayList<>();
+
+    /** The commit slot from which {@code deciding} was computed. */
+    private long decidingAt;
+
     private boolean taken;
 
     Bid(long ballot, boolean insists, long sinceNanos) {
@@ -279,6 +283,7 @@ final class Proposer {
 
   /** Whose promises are needed, as far as this log knows. */
   private void nameVoters(Bid open) {
+    open.decidingAt = log.commit();
     open.deciding.clear();
     open.deciding.addAll(log.deciders().all());
   }
@@ -342,7 +347,6 @@ final class Proposer {
     }
     if (log.commit() > before) {
       out.commit(log.commit());
-      nameVoters(open);
     }
     choose(open, now, out);
   }
@@ -352,6 +356,9 @@ final class Proposer {
    * ballot. Rule: Propose what was accepted last. Rule: Ask every configuration that may decide.
    */
   private void choose(Bid open, Now now, Effects out) {
+    if (open.decidingAt != log.commit()) {
+      nameVoters(open); // fetched entries or a snapshot may have changed the members
+    }
     if (!isPromised(open, out) || !knowsWhatIsDecided(open, out)) {
       return;
     }

@@ -312,4 +312,13 @@ final class PaxosMutants {
         "if (!entries.beginBehind(received)) {",
         "if (!entries.beginBehind(received) || true) {");
   }
+
+  /** A proposer keeps asking the old voters after a snapshot has named others. */
+  static SourceMutant snapshotVotersNotAsked() {
+    return mutant(
+        "ignore the voters of a snapshot (rule: Ask every configuration that may decide)",
+        PROPOSER,
+        "if (open.decidingAt != log.commit()) {",
+        "if (false) {");
+  }
 }

@@ -162,6 +162,11 @@ final class PaxosMutantsTest implements MutantSuite {
             AcceptTest.class,
             "aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry",
             ""),
+        story(
+            PaxosMutants.snapshotVotersNotAsked(),
+            ProposeTest.class,
+            "votersOfASnapshotThatArrivesDuringPhaseOneAreAsked",
+            "no longer a voter"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

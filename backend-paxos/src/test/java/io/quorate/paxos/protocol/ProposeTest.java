@@ -18,6 +18,7 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.paxos.PaxosConfig;
@@ -28,6 +29,7 @@ import io.quorate.paxos.message.PaxosMessage.Fetched;
 import io.quorate.paxos.message.PaxosMessage.Outbid;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -260,6 +262,22 @@ public final class ProposeTest {
 
     f.receive(N2, promise(f.bid(), new Vote(2, 1, 1, false))).persist();
 
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test // Rule: Ask every configuration that may decide
+  public void votersOfASnapshotThatArrivesDuringPhaseOneAreAsked() {
+    NodeId n4 = NodeId.of("n4");
+    Configuration next = Configuration.ofVoters(List.of(Fixture.N1, n4, NodeId.of("n5")));
+    SnapshotRef snapshot = Fixture.snapshot(entries(1, 1, 1).getLast(), next);
+    Fixture f = Fixture.ofThree().receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    long ballot = f.persist().pass(5_000).bid();
+
+    f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
+    f.receive(N3, promise(ballot)).persist();
+    assertThat(f.status().role()).as("n3 is no longer a voter").isEqualTo(Role.CANDIDATE);
+
+    f.receive(n4, new Promise(ballot, 3, 1, List.of())).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 }
