@@ -340,6 +340,7 @@ final class Proposer {
     long decided = promise == null ? 0 : promise.commit();
     for (Entry entry : answer.entries()) {
       if (entry.slot() <= decided && entry.slot() == log.commit() + 1) {
+        fenceEarlierLeaders(open);
         log.learn(entry, now, out);
       } else {
         open.fetched.put(entry.slot(), entry);
@@ -434,10 +435,20 @@ final class Proposer {
       out.send(new Outgoing(furthest.getKey(), new Fetch(open.ballot, log.commit() + 1, commit)));
       return false;
     }
+    fenceEarlierLeaders(open);
     log.commitTo(commit);
     out.commit(commit);
     nameVoters(open);
     return isPromised(open, out);
+  }
+
+  /**
+   * What a promise reports as decided was decided in some ballot below this attempt's, and a leader
+   * before that one may have proposed other values. A quorum has promised this attempt's ballot, so
+   * this deposes no working leader. Rule: Refuse leaders older than what was learned.
+   */
+  private void fenceEarlierLeaders(Bid open) {
+    log.promise(Math.max(log.promised(), open.ballot - 1), null);
   }
 
   private void note(List<Vote> votes, TreeMap<Long, Vote> latest) {

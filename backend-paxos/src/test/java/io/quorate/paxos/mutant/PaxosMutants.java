@@ -321,4 +321,13 @@ final class PaxosMutants {
         "if (open.decidingAt != log.commit()) {",
         "if (false) {");
   }
+
+  /** A replica that has learned a later commit still follows a deposed leader. */
+  static SourceMutant deposedLeaderFollowed() {
+    return mutant(
+        "follow a deposed leader (rule: Refuse leaders older than what was learned)",
+        PROPOSER,
+        "log.promise(Math.max(log.promised(), open.ballot - 1), null);",
+        "");
+  }
 }

@@ -167,6 +167,11 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposeTest.class,
             "votersOfASnapshotThatArrivesDuringPhaseOneAreAsked",
             "no longer a voter"),
+        story(
+            PaxosMutants.deposedLeaderFollowed(),
+            ProposeTest.class,
+            "aDeposedLeaderIsRefusedAfterALaterCommitWasLearned",
+            "never proposed"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -23,6 +23,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
+import io.quorate.paxos.message.PaxosMessage.Accepted;
 import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
 import io.quorate.paxos.message.PaxosMessage.Fetched;
@@ -279,5 +280,20 @@ public final class ProposeTest {
 
     f.receive(n4, new Promise(ballot, 3, 1, List.of())).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test // Rule: Refuse leaders older than what was learned
+  public void aDeposedLeaderIsRefusedAfterALaterCommitWasLearned() {
+    // Ballot 3 has committed the values of ballot 1, which the leader of ballot 2 never saw.
+    Fixture f = Fixture.ofThree().receive(N2, new Prepare(2, 0, 0, false)).persist();
+    long ballot = f.receive(N3, new Outbid(0, 3)).pass(5_000).bid();
+    f.receive(N3, new Promise(ballot, 3, 3, List.of()));
+    f.receive(N3, new Fetched(ballot, entries(1, 1))).persist();
+    assertThat(f.status().commitSlot()).isEqualTo(2);
+
+    f.receive(N2, new Alive(2, 1, 0, 1, Long.MAX_VALUE, 0)).receive(N2, accept(2, 1, 2)).persist();
+
+    assertThat(f.sentTo(N2, Accepted.class)).as("slots that n2 never proposed").isEmpty();
+    assertThat(f.sentTo(N2, Outbid.class)).containsExactly(new Outbid(2, 3), new Outbid(2, 3));
   }
 }
