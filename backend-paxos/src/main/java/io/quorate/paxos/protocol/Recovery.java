@@ -3,6 +3,8 @@
 package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.core.log.Memory;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
@@ -51,9 +53,17 @@ final class Recovery {
     return log.memory() == Memory.PROMISES_LOST;
   }
 
-  /** Who has not told which ballots it knows, though it must. */
+  /**
+   * Returns the possible proposers that have not reported their ballots yet. A member that is
+   * joining or leaving here may be a voter according to its own log, and hold a lost promise.
+   */
   private List<NodeId> silent() {
-    List<NodeId> silent = new ArrayList<>(log.configurations().current().voters());
+    List<NodeId> silent = new ArrayList<>();
+    for (Member member : log.deciders().widest().members()) {
+      if (member.part() != Part.LEARNER) {
+        silent.add(member.node());
+      }
+    }
     silent.remove(standing.self());
     silent.removeAll(told);
     return isMute() ? silent : List.of();

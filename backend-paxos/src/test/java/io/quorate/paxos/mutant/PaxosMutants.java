@@ -330,4 +330,13 @@ final class PaxosMutants {
         "log.promise(Math.max(log.promised(), open.ballot - 1), null);",
         "");
   }
+
+  /** A replica recovers from a lost disk without hearing a member that is joining. */
+  static SourceMutant joiningMemberNotAsked() {
+    return mutant(
+        "ask only the voters for their ballots (rule: Promise only with a whole memory)",
+        PROTOCOL + "Recovery",
+        "member.part() != Part.LEARNER",
+        "member.part().votes()");
+  }
 }

@@ -172,6 +172,11 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposeTest.class,
             "aDeposedLeaderIsRefusedAfterALaterCommitWasLearned",
             "never proposed"),
+        story(
+            PaxosMutants.joiningMemberNotAsked(),
+            PromiseTest.class,
+            "aJoiningMemberIsAskedForItsBallotToo",
+            "n4 may have"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -8,8 +8,16 @@ import static io.quorate.paxos.protocol.Fixture.accept;
 import static io.quorate.paxos.protocol.Fixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRules;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Memory;
+import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Outbid;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
@@ -105,5 +113,25 @@ public final class PromiseTest {
     f.receive(N3, new Recollection(4, nonce, -1)).persist();
     assertThat(f.status().epoch()).isEqualTo(4);
     assertThat(f.receive(N2, SIGN_OF_LIFE).lastTo(N2, Outbid.class)).isEqualTo(new Outbid(1, 4));
+  }
+
+  @Test // Rule: Promise only with a whole memory
+  public void aJoiningMemberIsAskedForItsBallotToo() {
+    NodeId n4 = NodeId.of("n4");
+    Configuration joining =
+        ChangeRules.begun(
+            Configuration.ofVoters(List.of(Fixture.N1, N2, N3)),
+            new MemberChange.Add(n4, "n4:1", false));
+    Entry change =
+        Entry.control(EntryKind.CONFIGURATION, 1, 1, 1, 1, ChainHash.ROOT, joining.encode());
+    Fixture f = Fixture.ofThree().memory(Memory.PROMISES_LOST).start();
+    f.receive(N2, new Accept(1, 0, 1, List.of(change))).receive(N2, SIGN_OF_LIFE).persist();
+    long nonce = f.lastTo(N2, Recall.class).nonce();
+
+    f.receive(N2, new Recollection(1, nonce, 1)).receive(N3, new Recollection(1, nonce, -1));
+    assertThat(f.status().role()).as("n4 may have its promise").isEqualTo(Role.RECOVERING);
+
+    f.receive(n4, new Recollection(1, f.lastTo(n4, Recall.class).nonce(), -1));
+    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
 }
