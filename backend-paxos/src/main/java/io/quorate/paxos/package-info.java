@@ -11,8 +11,8 @@
  *       beyond a gap is accepted by itself, and waits in the acceptor's hard state until the gap is
  *       filled. A leader counts each slot, so a slot can be decided before an earlier one.
  *   <li>What is decided counts, and is applied, once everything before it is decided, too.
- *   <li>A new leader that finds a gap fills it with a no-op. No value after the gap can have
- *       been committed, so those slots get no-ops, too.
+ *   <li>A new leader that finds a gap fills it with a no-op. No value after the gap can have been
+ *       committed, so those slots get no-ops, too.
  * </ul>
  *
  * <p>Starting points: {@link io.quorate.paxos.PaxosConfig} and {@code

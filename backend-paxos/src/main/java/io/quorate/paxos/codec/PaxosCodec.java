@@ -82,7 +82,8 @@ public final class PaxosCodec implements MessageCodec {
               PrepareHead.newBuilder()
                   .setLast(question.last())
                   .setCommit(question.commit())
-                  .setInsists(question.insists()));
+                  .setInsists(question.insists())
+                  .setAttempt(question.attempt()));
       case Promise promise -> head.setPromise(promise(promise));
       case Outbid answer -> head.setOutbid(OutbidHead.newBuilder().setPromised(answer.promised()));
       case Accept accept -> {
@@ -112,7 +113,8 @@ public final class PaxosCodec implements MessageCodec {
           head.setFetch(
               FetchHead.newBuilder().setFrom(question.from()).setThrough(question.through()));
       case Fetched answer -> {
-        head.setFetched(FetchedHead.getDefaultInstance());
+        long commit = answer.commit() == Long.MAX_VALUE ? 0 : answer.commit() + 1;
+        head.setFetched(FetchedHead.newBuilder().setCommit(commit));
         attachments = frames(answer.entries());
       }
       case SnapshotChunk chunk -> {
@@ -158,7 +160,10 @@ public final class PaxosCodec implements MessageCodec {
 
   private static PromiseHead promise(Promise promise) {
     PromiseHead.Builder part =
-        PromiseHead.newBuilder().setCommit(promise.commit()).setCommitEpoch(promise.commitEpoch());
+        PromiseHead.newBuilder()
+            .setCommit(promise.commit())
+            .setCommitEpoch(promise.commitEpoch())
+            .setAttempt(promise.attempt());
     for (Vote vote : promise.votes()) {
       part.addVotes(
           VoteHead.newBuilder()
@@ -210,7 +215,8 @@ public final class PaxosCodec implements MessageCodec {
               ballot,
               notNegative(head.getPrepare().getLast(), "slot"),
               notNegative(head.getPrepare().getCommit(), "slot"),
-              head.getPrepare().getInsists());
+              head.getPrepare().getInsists(),
+              head.getPrepare().getAttempt());
       case PROMISE -> promise(ballot, head.getPromise());
       case OUTBID -> new Outbid(ballot, notNegative(head.getOutbid().getPromised(), "ballot"));
       case ACCEPT -> accept(ballot, head.getAccept(), attachments);
@@ -221,7 +227,7 @@ public final class PaxosCodec implements MessageCodec {
               ballot,
               notNegative(head.getFetch().getFrom(), "slot"),
               notNegative(head.getFetch().getThrough(), "slot"));
-      case FETCHED -> new Fetched(ballot, entries(ballot, attachments, false));
+      case FETCHED -> fetched(ballot, head.getFetched(), attachments);
       case SNAPSHOT_CHUNK -> chunk(ballot, head.getSnapshotChunk(), attachments);
       case SNAPSHOT_ACK ->
           new SnapshotAck(
@@ -254,6 +260,13 @@ public final class PaxosCodec implements MessageCodec {
     };
   }
 
+  private static Fetched fetched(long ballot, FetchedHead head, List<byte[]> attachments)
+      throws MalformedMessage {
+    long commit = notNegative(head.getCommit(), "slot");
+    return new Fetched(
+        ballot, entries(ballot, attachments, false), commit == 0 ? Long.MAX_VALUE : commit - 1);
+  }
+
   private static Mend mend(long ballot, MendHead head) throws MalformedMessage {
     List<Place> wanted = new ArrayList<>(head.getWantedCount());
     for (PlaceHead place : head.getWantedList()) {
@@ -283,7 +296,8 @@ public final class PaxosCodec implements MessageCodec {
       long epoch = notNegative(vote.getEpoch(), "ballot");
       votes.add(new Vote(vote.getSlot(), vote.getIn(), epoch, !vote.getDamaged()));
     }
-    return new Promise(ballot, commit, notNegative(head.getCommitEpoch(), "ballot"), votes);
+    return new Promise(
+        ballot, commit, notNegative(head.getCommitEpoch(), "ballot"), votes, head.getAttempt());
   }
 
   private static Accept accept(long ballot, AcceptHead head, List<byte[]> attachments)

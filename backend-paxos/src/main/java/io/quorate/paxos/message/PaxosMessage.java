@@ -12,6 +12,8 @@ import java.util.List;
  * durable by then.
  */
 public sealed interface PaxosMessage extends ProtocolMessage {
+  /** The attempt in a {@link Prepare} or {@link Promise} of a release that does not send one. */
+  long NO_ATTEMPT = 0;
 
   /** The ballot that the message belongs to. */
   long ballot();
@@ -39,8 +41,15 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param last slot of the proposer's log
    * @param commit everything up to this slot is decided, as far as the proposer knows
    * @param insists the last leader wants it so: acceptors that still hear that one answer, too
+   * @param attempt identifies this attempt to win the ballot, also across restarts
    */
-  record Prepare(long ballot, long last, long commit, boolean insists) implements PaxosMessage {}
+  record Prepare(long ballot, long last, long commit, boolean insists, long attempt)
+      implements PaxosMessage {
+    /** Creates the message as an older release sends it. */
+    public Prepare(long ballot, long last, long commit, boolean insists) {
+      this(ballot, last, commit, insists, NO_ATTEMPT);
+    }
+  }
 
   /**
    * What an acceptor has accepted for one slot.
@@ -57,9 +66,15 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param commit everything up to this slot is decided
    * @param commitEpoch of the entry there
    * @param votes for slots after that, ascending
+   * @param attempt copied from the {@link Prepare} that this answers
    */
-  record Promise(long ballot, long commit, long commitEpoch, List<Vote> votes)
-      implements PaxosMessage {}
+  record Promise(long ballot, long commit, long commitEpoch, List<Vote> votes, long attempt)
+      implements PaxosMessage {
+    /** Creates the message as an older release sends it. */
+    public Promise(long ballot, long commit, long commitEpoch, List<Vote> votes) {
+      this(ballot, commit, commitEpoch, votes, NO_ATTEMPT);
+    }
+  }
 
   /**
    * Acceptor to a proposer, of whatever phase: no.
@@ -125,8 +140,18 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    */
   record Fetch(long ballot, long from, long through) implements PaxosMessage {}
 
-  /** Acceptor to proposer: accepted entries that were asked for, ascending, not always dense. */
-  record Fetched(long ballot, List<Entry> entries) implements PaxosMessage {
+  /**
+   * Acceptor to proposer: accepted entries that were asked for, ascending, not always dense.
+   *
+   * @param commit the sender's commit slot when it read the entries; later ones are only votes.
+   *     {@link Long#MAX_VALUE} from an older release, which does not send it
+   */
+  record Fetched(long ballot, List<Entry> entries, long commit) implements PaxosMessage {
+    /** Creates the message as an older release sends it. */
+    public Fetched(long ballot, List<Entry> entries) {
+      this(ballot, entries, Long.MAX_VALUE);
+    }
+
     @Override
     public boolean mayOvertake() {
       return false;

@@ -41,7 +41,9 @@ final class Acceptor {
     long commit = log.commit();
     log.release(
         new Outgoing(
-            from, new Promise(question.ballot(), commit, log.epochAt(commit), log.votes())));
+            from,
+            new Promise(
+                question.ballot(), commit, log.epochAt(commit), log.votes(), question.attempt())));
   }
 
   void refuse(NodeId from, PaxosMessage message, Effects out) {

@@ -104,12 +104,13 @@ public final class PaxosReplica implements ReplicaCore {
             timing.electionTimeoutMax().toNanos(),
             timing.patienceMax().toNanos(),
             heartbeatNanos);
-    this.proposer = new Proposer(config, log, standing, quorums, patience, seat.random());
+    long nonce = seat.random().nextLong();
+    this.proposer = new Proposer(config, log, standing, quorums, patience, seat.random(), nonce);
     this.acceptor = new Acceptor(log, standing);
     this.compaction = new Compaction(log);
     this.learner = new Learner(log, standing, compaction, heartbeatNanos);
     this.supplier = new Supplier(config, log, compaction);
-    this.recovery = new Recovery(log, standing, seat.random().nextLong(), heartbeatNanos);
+    this.recovery = new Recovery(log, standing, nonce, heartbeatNanos);
     this.mender = new Mender(log, standing, compaction, 2 * heartbeatNanos);
     this.forwardedReads =
         new ForwardedReads(

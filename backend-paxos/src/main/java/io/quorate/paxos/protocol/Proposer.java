@@ -15,6 +15,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
 import io.quorate.paxos.PaxosConfig;
+import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
 import io.quorate.paxos.message.PaxosMessage.Fetched;
 import io.quorate.paxos.message.PaxosMessage.Outbid;
@@ -45,6 +46,7 @@ final class Proposer {
   /** A ballot that this replica asks for. */
   private static final class Bid {
     private final long ballot;
+    private final long attempt;
     private final boolean insists;
     private final long sinceNanos;
     private final TreeMap<NodeId, Promise> promises = new TreeMap<>();
@@ -57,8 +59,9 @@ final class Proposer {
 
     private boolean taken;
 
-    Bid(long ballot, boolean insists, long sinceNanos) {
+    Bid(long ballot, long attempt, boolean insists, long sinceNanos) {
       this.ballot = ballot;
+      this.attempt = attempt;
       this.insists = insists;
       this.sinceNanos = sinceNanos;
     }
@@ -78,23 +81,31 @@ final class Proposer {
   private long heardBallot;
   private long highest;
   private long highestRequested;
+  private long lastAttempt;
   private int unanswered;
   private boolean gaveWay;
   private @Nullable Bid bid;
 
+  /**
+   * Creates a proposer.
+   *
+   * @param nonce random, so that the attempts of this start differ from those of earlier ones
+   */
   Proposer(
       PaxosConfig config,
       PaxosLog log,
       Standing standing,
       Quorums quorums,
       Patience patience,
-      RandomGenerator random) {
+      RandomGenerator random,
+      long nonce) {
     this.config = config;
     this.log = log;
     this.standing = standing;
     this.quorums = quorums;
     this.patience = patience;
     this.random = random;
+    this.lastAttempt = nonce >>> 2; // counting up from here never reaches NO_ATTEMPT
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
@@ -127,8 +138,8 @@ final class Proposer {
 
   /**
    * Returns the highest ballot that this replica has promised or asked for. Abandoned attempts
-   * count, because their promises may still be in flight and the ballot may be asked for again.
-   * Rule: Count a promise only for the attempt that asked for it.
+   * count, because a promise from an older release does not tell which attempt it answers. Rule:
+   * Count a promise only for the attempt that asked for it.
    */
   long highest() {
     return Math.max(log.promised(), highestRequested);
@@ -267,7 +278,8 @@ final class Proposer {
       out.commit(decided);
     }
     long ballot = Math.max(highest, log.promised()) + 1;
-    Bid next = new Bid(ballot, insists, now.monotonicNanos());
+    lastAttempt++;
+    Bid next = new Bid(ballot, lastAttempt, insists, now.monotonicNanos());
     bid = next;
     highestRequested = ballot;
     nameVoters(next);
@@ -312,11 +324,18 @@ final class Proposer {
     }
   }
 
-  /** An acceptor has promised the ballot. */
+  /**
+   * Handles a promise. One for an earlier attempt at the same ballot may come from a disk that has
+   * been lost since. Rule: Count a promise only for the attempt that asked for it.
+   */
   void onPromise(NodeId from, Promise promise, Now now, Effects out) {
     Bid open = bid;
     if (open == null || open.taken || promise.ballot() != open.ballot) {
       out.trace(new Trace.Ignored(from, promise.name(), "no such ballot is asked for"));
+      return;
+    }
+    if (promise.attempt() != open.attempt && promise.attempt() != PaxosMessage.NO_ATTEMPT) {
+      out.trace(new Trace.Ignored(from, promise.name(), "it answers an earlier attempt"));
       return;
     }
     // The first promise stays: a Fetched in flight was read under its commit slot, or a later one.
@@ -337,7 +356,7 @@ final class Proposer {
     }
     long before = log.commit();
     Promise promise = open.promises.get(from);
-    long decided = promise == null ? 0 : promise.commit();
+    long decided = promise == null ? 0 : Math.min(promise.commit(), answer.commit());
     for (Entry entry : answer.entries()) {
       if (entry.slot() <= decided && entry.slot() == log.commit() + 1) {
         fenceEarlierLeaders(open);
@@ -517,7 +536,8 @@ final class Proposer {
         if (!voter.equals(standing.self()) && open.asked.add(voter)) {
           out.send(
               new Outgoing(
-                  voter, new Prepare(open.ballot, log.last(), log.commit(), open.insists)));
+                  voter,
+                  new Prepare(open.ballot, log.last(), log.commit(), open.insists, open.attempt)));
         }
       }
     }

@@ -36,8 +36,9 @@ final class Supplier {
    * Who asked for entries that are read back.
    *
    * @param damaged whether they are damaged there, so that the ballot does not matter
+   * @param commit the commit slot when the read began
    */
-  private record Asked(NodeId by, long ballot, boolean damaged) {}
+  private record Asked(NodeId by, long ballot, boolean damaged, long commit) {}
 
   private final PaxosConfig config;
   private final PaxosLog log;
@@ -65,7 +66,8 @@ final class Supplier {
                 question.ballot(),
                 from <= log.commit()
                     ? dense(from, Math.min(question.through(), log.commit()))
-                    : log.accepted(from, question.through(), config.pipeline().acceptBytesMax()))));
+                    : log.accepted(from, question.through(), config.pipeline().acceptBytesMax()),
+                log.commit())));
   }
 
   /** A leader proposes again what an acceptor has missed. */
@@ -116,7 +118,7 @@ final class Supplier {
   private void load(NodeId by, Fetch question, Effects out) {
     long sound = log.faulty().firstFrom(question.from()) - 1;
     long through = Math.min(Math.min(question.through(), sound), log.view().firstSlot() - 1);
-    load(new Asked(by, question.ballot(), false), question.from(), through, out);
+    load(new Asked(by, question.ballot(), false, log.commit()), question.from(), through, out);
   }
 
   private void load(Asked asked, long from, long through, Effects out) {
@@ -152,7 +154,7 @@ final class Supplier {
       }
     }
     if (held.isEmpty() && firstOnDisk > 0) {
-      load(new Asked(to, question.ballot(), true), firstOnDisk, lastOnDisk, out);
+      load(new Asked(to, question.ballot(), true, log.commit()), firstOnDisk, lastOnDisk, out);
     } else {
       out.send(new Outgoing(to, new Mended(question.ballot(), log.base().slot(), held)));
     }
@@ -169,7 +171,7 @@ final class Supplier {
     } else if (leads) {
       propose(asked.by, loaded.entries(), out);
     } else {
-      out.send(new Outgoing(asked.by, new Fetched(asked.ballot, loaded.entries())));
+      out.send(new Outgoing(asked.by, new Fetched(asked.ballot, loaded.entries(), asked.commit)));
     }
   }
 

@@ -70,7 +70,10 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
         new Recollection(4, -1, -1),
         new SnapshotWanted(4, 9),
         new Mend(4, List.of(new Place(4, 2), new Place(9, 3))),
-        new Mended(4, 3, entries()));
+        new Mended(4, 3, entries()),
+        new Prepare(4, 7, 5, true, 9),
+        new Promise(4, 3, 2, List.of(), 9),
+        new Fetched(4, List.of(), 0));
   }
 
   @Override

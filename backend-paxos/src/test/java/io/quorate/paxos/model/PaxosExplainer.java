@@ -13,6 +13,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
+import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.model.Specification.Cast;
 import io.quorate.paxos.model.Specification.Replica;
@@ -168,7 +169,9 @@ final class PaxosExplainer implements Explainer {
   }
 
   private void leave(NodeId node, Outgoing message, Chain onDisk) {
-    if (message.message() instanceof Promise promise) {
+    if (message.message() instanceof Prepare question) {
+      specification().prepare(node, question);
+    } else if (message.message() instanceof Promise promise) {
       specification().tell(node, promise);
     } else if (message.message() instanceof Accepted said) {
       specification().acknowledge(node, said, onDisk);

@@ -5,6 +5,7 @@ package io.quorate.paxos.model;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
+import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import io.quorate.sim.refinement.Chain;
@@ -32,6 +33,7 @@ final class Specification {
     long promised;
     @Nullable NodeId to;
     boolean leads;
+    long attempt;
     Chain log;
     SortedMap<Long, Cast> accepted = new TreeMap<>();
     long commit;
@@ -83,11 +85,21 @@ final class Specification {
 
   // ---- phase 1
 
-  /** A Promise arrives: the proposer counts it from now on. */
+  /** A Prepare leaves. A new attempt counts none of the promises for earlier ones. */
+  void prepare(NodeId proposer, Prepare question) {
+    if (replica(proposer).attempt != question.attempt()) {
+      replica(proposer).attempt = question.attempt();
+      promises.remove(new Ballot(question.ballot(), proposer));
+    }
+  }
+
+  /** A Promise arrives: the proposer counts each acceptor's first one for its current attempt. */
   void hearPromise(NodeId proposer, NodeId from, Promise promise) {
-    promises
-        .computeIfAbsent(new Ballot(promise.ballot(), proposer), ballot -> new HashMap<>())
-        .put(from, promise);
+    if (promise.attempt() == replica(proposer).attempt) {
+      promises
+          .computeIfAbsent(new Ballot(promise.ballot(), proposer), ballot -> new HashMap<>())
+          .putIfAbsent(from, promise);
+    }
   }
 
   /** An acceptor promises a ballot to another replica. */

@@ -211,7 +211,7 @@ final class PaxosMutants {
     return mutant(
         "commit fetched votes (rule: Learn only what the sender knows to be decided)",
         PROPOSER,
-        "promise == null ? 0 : promise.commit()",
+        "promise == null ? 0 : Math.min(promise.commit(), answer.commit())",
         "commitOf(furthest(open))");
   }
 
@@ -226,8 +226,20 @@ final class PaxosMutants {
 
   /** A promise that was made before a disk was lost counts for a later attempt at its ballot. */
   static SourceMutant stalePromiseCounted() {
+    return SourceMutant.named(
+            "count a stale promise (rule: Count a promise only for the attempt that asked for it)")
+        .replace(PAXOS, PROPOSER, "promise.attempt() != open.attempt", "false")
+        .replace(
+            PAXOS,
+            PROPOSER,
+            "Math.max(log.promised(), highestRequested)",
+            "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
+  }
+
+  /** A recovering replica is not told of a ballot whose attempt was abandoned. */
+  static SourceMutant abandonedBallotNotReported() {
     return mutant(
-        "count a stale promise (rule: Count a promise only for the attempt that asked for it)",
+        "hide an abandoned ballot (rule: Count a promise only for the attempt that asked for it)",
         PROPOSER,
         "Math.max(log.promised(), highestRequested)",
         "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
@@ -289,7 +301,8 @@ final class PaxosMutants {
   /** A slot that was acknowledged in one ballot is reported as accepted in an earlier one. */
   static SourceMutant voteUnderstated() {
     return mutant(
-        "report the ballot that sealed an entry (rule: Report every vote in the ballot that counted it)",
+        "report the ballot that sealed an entry (rule: Report every vote in the ballot that counted"
+            + " it)",
         LOG,
         "Math.max(entries.lastEpoch(), renewal == null",
         "Math.max(epochAt(slot), renewal == null");
@@ -338,5 +351,23 @@ final class PaxosMutants {
         PROTOCOL + "Recovery",
         "member.part() != Part.LEARNER",
         "member.part().votes()");
+  }
+
+  /** A promise counts for any attempt at its ballot. */
+  static SourceMutant attemptIgnored() {
+    return mutant(
+        "ignore the attempt (rule: Count a promise only for the attempt that asked for it)",
+        PROPOSER,
+        "promise.attempt() != open.attempt",
+        "false");
+  }
+
+  /** Votes that were fetched for an earlier attempt are committed under a newer promise. */
+  static SourceMutant earlierFetchLearned() {
+    return mutant(
+        "commit an old Fetched (rule: Learn only what the sender knows to be decided)",
+        PROPOSER,
+        "Math.min(promise.commit(), answer.commit())",
+        "promise.commit()");
   }
 }

@@ -177,6 +177,26 @@ final class PaxosMutantsTest implements MutantSuite {
             PromiseTest.class,
             "aJoiningMemberIsAskedForItsBallotToo",
             "n4 may have"),
+        story(
+            PaxosMutants.abandonedBallotNotReported(),
+            ProposeTest.class,
+            "anAbandonedBallotIsReportedToARecoveringReplica",
+            ""),
+        story(
+            PaxosMutants.attemptIgnored(),
+            StalePromiseTest.class,
+            "aPromiseFromALostDiskDoesNotElectARestartedProposer",
+            "without the committed"),
+        story(
+            PaxosMutants.attemptIgnored(),
+            StalePromiseTest.class,
+            "aPromiseFromALostDiskDoesNotElectAProposerThatLostItsDisk",
+            "without the committed"),
+        story(
+            PaxosMutants.earlierFetchLearned(),
+            ProposeTest.class,
+            "votesFetchedForAnEarlierAttemptAreNotDecided",
+            "earlier attempt"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -87,7 +87,9 @@ final class Fixture {
     return this;
   }
 
-  /** Puts an earlier log back under the newest hard state and commit marker, as a lost tail does. */
+  /**
+   * Puts an earlier log back under the newest hard state and commit marker, as a lost tail does.
+   */
   Fixture revertLogTo(List<Entry> earlier) {
     Objects.requireNonNull(store).write(List.of(new DurableWrite(0, null, 1, null, earlier)));
     return memory(Memory.END_LOST);

@@ -84,7 +84,8 @@ public final class LeaseTest {
     f.receive(N3, new Outbid(1, 7)).receive(N2, new TakeOver(1)).persist();
     assertThat(f.sentTo(N3, Prepare.class)).as("the leader of ballot 7 may have a lease").isEmpty();
     Fixture next = group().receive(N2, SIGN_OF_LIFE).receive(N2, new TakeOver(1)).persist();
-    assertThat(next.lastTo(N3, Prepare.class)).isEqualTo(new Prepare(2, 0, 0, true));
+    Prepare sent = next.lastTo(N3, Prepare.class);
+    assertThat(sent).isEqualTo(new Prepare(2, 0, 0, true, sent.attempt()));
   }
 
   @Test // Rule: Outwait a lease before promising
@@ -102,5 +103,13 @@ public final class LeaseTest {
     }
     f.step(new Event.Disconnected(N2));
     assertThat(promises(f.pass(149), new Prepare(5, 9, 0, false))).isFalse();
+  }
+
+  @Test // Rule: Outwait a lease before promising
+  public void hearingOfAHigherBallotEndsNoLease() {
+    Fixture f = group().pass(1_000).receive(N2, SIGN_OF_LIFE).receive(N3, new Outbid(1, 4));
+    assertThat(promises(f.pass(149), new Prepare(4, 9, 0, false))).isFalse();
+    assertThat(promises(f, new Prepare(5, 9, 0, false))).isFalse();
+    assertThat(promises(f.pass(1), new Prepare(5, 9, 0, false))).isTrue();
   }
 }

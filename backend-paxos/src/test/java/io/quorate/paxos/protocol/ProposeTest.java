@@ -30,6 +30,8 @@ import io.quorate.paxos.message.PaxosMessage.Fetched;
 import io.quorate.paxos.message.PaxosMessage.Outbid;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.Recall;
+import io.quorate.paxos.message.PaxosMessage.Recollection;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import java.util.List;
@@ -295,5 +297,31 @@ public final class ProposeTest {
 
     assertThat(f.sentTo(N2, Accepted.class)).as("slots that n2 never proposed").isEmpty();
     assertThat(f.sentTo(N2, Outbid.class)).containsExactly(new Outbid(2, 3), new Outbid(2, 3));
+  }
+
+  @Test // Rule: Learn only what the sender knows to be decided
+  public void votesFetchedForAnEarlierAttemptAreNotDecided() {
+    Fixture f = Fixture.ofThree().receive(N2, new Outbid(0, 2));
+    long ballot = f.bid();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    assertThat(f.pass(5_000).bid()).isEqualTo(ballot);
+
+    f.receive(N2, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, new Fetched(ballot, entries(1), 0)).persist();
+    assertThat(f.out().commits).as("a vote fetched for the earlier attempt").isEmpty();
+
+    f.receive(N2, new Fetched(ballot, entries(2), 1)).persist();
+    assertThat(f.out().commits).containsExactly(1L);
+  }
+
+  @Test // Rule: Count a promise only for the attempt that asked for it
+  public void anAbandonedBallotIsReportedToARecoveringReplica() {
+    Alive heartbeat = new Alive(1, 0, 0, 1, Long.MAX_VALUE, 0);
+    Fixture f = Fixture.ofThree().receive(N2, heartbeat).persist().pass(5_000);
+    long ballot = f.bid();
+
+    f.receive(N2, heartbeat).receive(N3, new Recall(1, 42));
+
+    assertThat(f.lastTo(N3, Recollection.class)).isEqualTo(new Recollection(ballot, 42, -1));
   }
 }

@@ -35,18 +35,49 @@ public final class StalePromiseTest {
     checkThatAWriteSurvivesThePromise();
   }
 
+  @Test // Rule: Count a promise only for the attempt that asked for it
+  public void aPromiseFromALostDiskDoesNotElectARestartedProposer() {
+    long ballot = startAttemptWithDelayedPrepare();
+    s.crash(proposer);
+    s.restart(proposer);
+
+    loseDiskAfterPromising(ballot);
+
+    checkThatAWriteSurvivesThePromise();
+  }
+
+  @Test // Rule: Count a promise only for the attempt that asked for it
+  public void aPromiseFromALostDiskDoesNotElectAProposerThatLostItsDisk() {
+    long ballot = startAttemptWithDelayedPrepare();
+    proposer.loseDisk();
+    s.restart(proposer);
+    awaitRecovery(proposer);
+
+    loseDiskAfterPromising(ballot);
+
+    checkThatAWriteSurvivesThePromise();
+  }
+
+  /** The Prepare reaches the acceptor only after the proposer has forgotten that it sent it. */
+  private long startAttemptWithDelayedPrepare() {
+    long ballot = startAttempt();
+    link(proposer, acceptor).single(1, SOON.toNanos());
+    s.until(() -> status(proposer).role() == Role.CANDIDATE, SOON, "the proposer asks");
+    return ballot;
+  }
+
   /** Makes the proposer ask for the next ballot while the leader stays in office. */
   private long startAttempt() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
     link(proposer, leader).dropKind("Prepare");
-    link(acceptor, proposer).single(1, PROMISE_DELAY.toNanos());
     long ballot = status(leader).epoch() + 1;
     leader.order(new AdminCommand.TransferLeadership(proposer.id()));
     return ballot;
   }
 
   private void loseDiskAfterPromising(long ballot) {
+    link(acceptor, proposer).single(1, PROMISE_DELAY.toNanos());
     s.until(() -> status(acceptor).epoch() == ballot, PROMISE_DELAY, "the acceptor promises");
     link(acceptor, leader).cut(); // the leader does not learn of the promise
     s.run(Duration.ofMillis(10));
