@@ -74,7 +74,7 @@ Answers(n, b) == {p \in promises[b] : p.to = n}
 Votes(n, b, s) ==
   {vote \in {accepted[n][s]} \cup {p.votes[s] : p \in Answers(n, b)} : vote.in > 0}
 
-(* What it proposes up to a slot. A slot gets a no-op if nobody has accepted anything for it, or if
+(* The log that it proposes up to a slot. A slot gets a no-op if it has no votes, or if
    the entry that was accepted last does not link to the slot before. *)
 RECURSIVE Choice(_, _, _)
 Choice(n, b, s) ==

@@ -138,8 +138,9 @@ final class Proposer {
 
   /**
    * Returns the highest ballot that this replica has promised or asked for. Abandoned attempts
-   * count, because a promise from an older release does not tell which attempt it answers. Rule:
-   * Count a promise only for the attempt that asked for it.
+   * count, because a promise from an older release does not tell which attempt it answers.
+   *
+   * <p>Rule: Count a promise only for the attempt that asked for it.
    */
   long highest() {
     return Math.max(log.promised(), highestRequested);
@@ -462,9 +463,11 @@ final class Proposer {
   }
 
   /**
-   * What a promise reports as decided was decided in some ballot below this attempt's, and a leader
-   * before that one may have proposed other values. A quorum has promised this attempt's ballot, so
-   * this deposes no working leader. Rule: Refuse leaders older than what was learned.
+   * Promises the ballot just below this attempt's. The slots that a promise reports as decided were
+   * decided in that ballot at the latest, and an earlier leader may have proposed other values. A
+   * quorum has promised this attempt's ballot, so this deposes no working leader.
+   *
+   * <p>Rule: Refuse leaders older than what was learned.
    */
   private void fenceEarlierLeaders(Bid open) {
     log.promise(Math.max(log.promised(), open.ballot - 1), null);
