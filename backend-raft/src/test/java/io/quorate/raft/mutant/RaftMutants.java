@@ -284,6 +284,13 @@ final class RaftMutants {
         .replace(RAFT, LEADERSHIP, "rounds.forfeitLease();", "");
   }
 
+  /** The lease is only checked if the request for a vote itself raises the term. */
+  static SourceMutant voteDuringLease() {
+    return SourceMutant.named("vote during a lease (rule: Grant no vote during a lease)")
+        .replace(
+            RAFT, ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
+  }
+
   /** A member that comes back without its memory is taken for the one it was. */
   static SourceMutant greetingUnheard() {
     return SourceMutant.named("do not look at the greeting")

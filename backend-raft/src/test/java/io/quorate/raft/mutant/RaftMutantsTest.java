@@ -6,6 +6,7 @@ import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.raft.protocol.CommittedBeforeTest;
 import io.quorate.raft.protocol.ElectionTest;
+import io.quorate.raft.protocol.LeaseVoteTest;
 import io.quorate.raft.protocol.MemberChangeTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.SnapshotTest;
@@ -73,6 +74,11 @@ final class RaftMutantsTest implements MutantSuite {
             ElectionTest.class,
             "aSlowDiskLeavesTheVotersTheirTime",
             "the time of the voters"),
+        story(
+            RaftMutants.voteDuringLease(),
+            LeaseVoteTest.class,
+            "noVoteDuringALeaseHoweverTheTermWasLearned",
+            "a vote during the lease"),
         story(
             RaftMutants.changedBeforeFirstEntry(),
             MemberChangeTest.class,

@@ -347,6 +347,19 @@ public final class Elections {
         && state.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos());
   }
 
+  /**
+   * Returns true if a leader of an earlier term may still serve lease reads because this replica
+   * answered its heartbeat. Any message can carry a later term, so being in the candidate's term
+   * does not show that the lease has expired. A leader that transfers leadership has given up its
+   * lease. Rule: Grant no vote during a lease.
+   */
+  private boolean leaseMayHold(RequestVote question, Now now) {
+    long promisedNanos = config.timing().electionTimeoutMin().toNanos();
+    return config.safeguards().leaseReads()
+        && !question.transfer()
+        && state.heardLeaderWithin(promisedNanos, now.monotonicNanos());
+  }
+
   /** Votes, or not, in the current term (§5.2, §5.4.1); the answer leaves once it is durable. */
   public void onRequestVote(NodeId from, RequestVote question, Now now, Effects out) {
     Check.that(question.term() == log.term(), "vote for %s in %s", question.term(), log.term());
@@ -356,6 +369,8 @@ public final class Elections {
       refusal = "the vote of this term went to " + given;
     } else if (state.leader() != null) {
       refusal = "this term has a leader";
+    } else if (leaseMayHold(question, now)) {
+      refusal = "the previous leader may still hold a lease";
     }
     boolean granted = refusal == null;
     if (granted) {

@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol;
+
+import static io.quorate.raft.protocol.Fixture.N2;
+import static io.quorate.raft.protocol.Fixture.N3;
+import static io.quorate.raft.protocol.Fixture.append;
+import static io.quorate.raft.protocol.Fixture.preVote;
+import static io.quorate.raft.protocol.Fixture.vote;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.protocol.Event;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.RaftConfig.Safeguards;
+import io.quorate.raft.message.RaftMessage;
+import io.quorate.raft.message.RaftMessage.PreVoteReply;
+import io.quorate.raft.message.RaftMessage.RequestVote;
+import io.quorate.raft.message.RaftMessage.StaleTerm;
+import io.quorate.raft.message.RaftMessage.TermReply;
+import io.quorate.raft.message.RaftMessage.VoteReply;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A voter grants no vote while the leader's lease may rest on it (dissertation §6.4.1). */
+public class LeaseVoteTest {
+  private static final RaftConfig LEASES =
+      RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));
+
+  /** Messages other than a request for a vote that move a voter to term 2. */
+  private static final List<RaftMessage> OF_TERM_TWO =
+      List.of(
+          new PreVoteReply(2, 2, false),
+          new StaleTerm(2),
+          new VoteReply(2, false),
+          new TermReply(2, 7));
+
+  @Test
+  void noVoteDuringALeaseHoweverTheTermWasLearned() {
+    for (RaftMessage news : OF_TERM_TWO) {
+      Fixture voter = followerOfN2().receive(N3, news).persist();
+      assertThat(voter.status().epoch()).isEqualTo(2);
+      assertThat(grants(voter.pass(149), vote(2, 1, 1)))
+          .as("a vote during the lease, after %s", news.name())
+          .isFalse();
+      assertThat(grants(voter.pass(1), vote(2, 1, 1))).as("a vote after the lease").isTrue();
+    }
+  }
+
+  /** The voter may have renewed the lease and stored the next term just before it crashed. */
+  @Test
+  void noVoteDuringALeaseAfterARestartInTheCandidatesTerm() {
+    Fixture voter = followerOfN2().receive(N3, new StaleTerm(2)).persist().crashAndStart();
+    assertThat(grants(voter.pass(149), vote(2, 1, 1))).as("a vote during the lease").isFalse();
+    assertThat(grants(voter.pass(1), vote(2, 1, 1))).as("a vote after the lease").isTrue();
+  }
+
+  @Test
+  void neitherALostConnectionNorAPreVoteOfTheLeaderEndsTheWait() {
+    Fixture voter = followerOfN2().pass(1000).receive(N2, append(1, 1, 1, 1));
+    voter.step(new Event.Disconnected(N2)).receive(N2, preVote(1, 1, 1));
+    assertThat(voter.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
+    voter.receive(N3, new StaleTerm(2));
+    assertThat(grants(voter, vote(2, 1, 1))).isFalse();
+  }
+
+  /** The leader gave up its lease before it sent {@code TimeoutNow}. */
+  @Test
+  void aTransferDoesNotWaitForTheLease() {
+    Fixture voter = followerOfN2().receive(N3, new StaleTerm(2));
+    assertThat(grants(voter, new RequestVote(2, 1, 1, true))).isTrue();
+  }
+
+  @Test
+  void withoutLeasesAVoterInTheCandidatesTermDoesNotWait() {
+    Fixture voter = Fixture.ofThree().log(1).start().receive(N2, append(1, 1, 1, 1));
+    assertThat(grants(voter.receive(N3, new StaleTerm(2)), vote(2, 1, 1))).isTrue();
+  }
+
+  /** Returns a voter that has just answered a heartbeat of n2, the leader of term 1. */
+  private static Fixture followerOfN2() {
+    Fixture voter = Fixture.ofThree().config(LEASES).log(1).start();
+    return voter.pass(200).receive(N2, append(1, 1, 1, 1));
+  }
+
+  private static boolean grants(Fixture voter, RequestVote request) {
+    return voter.forget().receive(N3, request).persist().lastTo(N3, VoteReply.class).granted();
+  }
+}
