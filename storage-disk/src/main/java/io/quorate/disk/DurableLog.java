@@ -183,6 +183,7 @@ public final class DurableLog implements LogStore {
     TailVerdict verdict = TailVerdict.of(proven, claimAtOpen);
     adopt(proven, verdict);
     if (verdict.repairs()) {
+      recordLoss(verdict);
       repair(verdict);
       proven = LogProof.of(files, tailBytesMax, witness);
       size = proven.size();
@@ -218,6 +219,17 @@ public final class DurableLog implements LogStore {
     memory = verdict.memory();
     committed = claimAtOpen == null ? 0 : claimAtOpen.committed();
     hardState = verdict.hardState();
+  }
+
+  /**
+   * Records the loss in the marker before the repair. The repair makes the log's last group as new
+   * as the marker's, so after a crash nothing else would show that writes were lost.
+   */
+  private void recordLoss(TailVerdict verdict) {
+    if (claimAtOpen != null && claimAtOpen.memory() != verdict.memory()) {
+      writeMarker(claimAtOpen.withMemory(verdict.memory()));
+      syncMarker();
+    }
   }
 
   /** Puts back what the marker knows of the groups that were lost. */
@@ -318,10 +330,14 @@ public final class DurableLog implements LogStore {
 
   /** Says beside the log what is synced by now. */
   private void witness() {
+    writeMarker(
+        new SyncMarker.Claim(
+            group, lastSlot, lastHash, files.sequence(), memory, hardState, true, committed));
+  }
+
+  private void writeMarker(SyncMarker.Claim claim) {
     try {
-      marker.write(
-          new SyncMarker.Claim(
-              group, lastSlot, lastHash, files.sequence(), memory, hardState, true, committed));
+      marker.write(claim);
     } catch (IOException e) {
       throw DataDirectory.cannotUse(directory.marker(), "write it", e);
     }

@@ -83,6 +83,10 @@ final class SyncMarker implements AutoCloseable {
       long committed) {
     /** What stands in a marker before the first write. */
     static final Claim NOTHING = new Claim(0, 0, ChainHash.ROOT, 0, Memory.WHOLE, null, true, 0);
+
+    Claim withMemory(Memory other) {
+      return new Claim(group, slot, hash, sequence, other, hardState, hardStateKnown, committed);
+    }
   }
 
   private final RandomAccessFile file;
@@ -109,7 +113,8 @@ final class SyncMarker implements AutoCloseable {
   /** Opens a marker for writing; both records may be damaged, they will be overwritten. */
   static SyncMarker open(Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
-      create(path);
+      // Without a record: the marker must count as lost until the log has been recovered.
+      DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);
     }
     byte[] bytes = Files.readAllBytes(path);
     RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The files give back a prefix of the groups that were written. If it reaches the marker's
  * group, nothing that was synced is missing, as far as the marker knows. If it does not, groups are
  * lost: the hard state of the last one is put back from the marker; and the head is uncertain,
- * unless the log of that group is there all the same, proved by its hash.
+ * unless the log of that group is there all the same, proved by its hash. The length of the log
+ * proves nothing: if a lost group had truncated it, the truncated entries are back.
  *
  * <p>The head stays uncertain, at every start, until the protocol has written a hard state: with
  * that it remembers for itself what it still has to get back. How long the log is by then says

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,7 @@ final class Disks {
     private final Path path;
     private final LogKind kind;
     private long crashes;
+    private @Nullable Path remembered;
 
     Log(Path path) {
       this(path, LogKind.ROCKSDB);
@@ -264,8 +266,23 @@ final class Disks {
     }
 
     @Override
+    public boolean rememberLog() throws IOException {
+      remembered = copy(path.resolve("log"));
+      return true;
+    }
+
+    @Override
+    public void rollBackLog() throws IOException {
+      delete(path.resolve("log"));
+      copyAll(Objects.requireNonNull(remembered), path.resolve("log"));
+    }
+
+    @Override
     public void close() throws IOException {
       delete(path);
+      if (remembered != null) {
+        delete(remembered);
+      }
     }
   }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     not vote or campaign until it has it back. So at every start, until the protocol has written
  *     a hard state, and with it remembers that itself
  * @param committed last slot that was noted as committed; the others may have got further, and the
- *     log here may have lost it
+ *     log here may have lost it or hold other entries up to it, see {@link #headCertain}
  */
 public record DurableState(
     byte @Nullable [] hardState,
@@ -85,7 +85,20 @@ public record DurableState(
         headCertain);
   }
 
-  /** Whether the log ends where this replica had told the others that it does. */
+  /**
+   * Returns false if synced writes to the log may have been lost.
+   *
+   * <p>The log is then in some earlier state, while {@link #hardState}, {@link #committed} and
+   * {@link #snapshot} may be the newest. That state need not be a prefix of the lost log: if a
+   * truncation was among the lost writes, the truncated entries are back, and the log may be as
+   * long as before or longer. Only the entries that the snapshot covers are known to be committed.
+   *
+   * <p>A protocol must not apply {@link #committed}, or any part of its hard state that describes
+   * entries, to the entries that it finds. It must stay out of all quorums until it has compared
+   * its log with a leader's and fetched what is missing. The store reports the loss only until the
+   * next hard state is written, so the protocol must record it there and follow the same rules
+   * after each restart until it has recovered.
+   */
   public boolean headCertain() {
     return memory.isWhole();
   }

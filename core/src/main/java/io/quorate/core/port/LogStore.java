@@ -85,7 +85,8 @@ public interface LogStore extends AutoCloseable {
   /**
    * Reads and proves the whole log. Called once, before anything else. An entry that is damaged,
    * but known by the copy of its header, is reported as faulty; it stays so until a write repairs
-   * it.
+   * it. If synced writes were lost, {@link DurableState#headCertain} is false, however long the log
+   * is.
    *
    * @param snapshot the newest complete snapshot of this replica, passed through to the state
    * @param tailBytesMax how much of the end of the log to hand out as entries; the last entry is

@@ -13,6 +13,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogHead;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -266,6 +268,64 @@ public interface DamagedLogContract {
     try (LogStore store = disk.open()) {
       store.recover(null, 1 << 20);
       store.write(List.of(log.append(entries)));
+    }
+  }
+
+  /** The revived log is longer than the lost one, as long, or shorter. */
+  @Test
+  default void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
+    for (int replacements : new int[] {1, 4, 7}) {
+      LogFixture old = LogFixture.empty();
+      try (LogDisk disk = disk()) {
+        write(disk, old, old.random(1, 9, 200));
+        assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
+        LogFixture log = old.fork().truncateFrom(6);
+        try (LogStore store = disk.open()) {
+          store.recover(null, 1);
+          store.write(
+              List.of(log.write(new byte[] {2}, 6, null, log.random(2, replacements, 200))));
+          store.write(List.of(log.write(new byte[] {3}, 0, null, List.of())));
+        }
+        disk.rollBackLog();
+        assertRevived(disk, null, old, new byte[] {3});
+      }
+    }
+  }
+
+  /** The lost writes had also compacted the log, behind a snapshot that is still there. */
+  @Test
+  default void aLostTruncationMakesTheHeadUncertainBesideANewerSnapshot() throws IOException {
+    for (long snapshotSlot : new long[] {7, 12}) {
+      LogFixture old = LogFixture.empty();
+      try (LogDisk disk = disk()) {
+        write(disk, old, old.random(1, 9, 200));
+        assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
+        LogFixture log = old.fork().truncateFrom(6);
+        List<Entry> replacements = log.random(2, 7, 200);
+        SnapshotRef snapshot = log.snapshotDraft(snapshotSlot);
+        try (LogStore store = disk.open()) {
+          store.recover(null, 1);
+          store.write(List.of(log.write(new byte[] {2}, 6, null, replacements)));
+          store.write(List.of(log.write(null, 0, snapshot.base(), List.of())));
+        }
+        disk.rollBackLog();
+        assertRevived(disk, snapshot, old, new byte[] {2});
+      }
+    }
+  }
+
+  /** Checks that two starts in a row find the old log, the newest hard state, and the loss. */
+  private static void assertRevived(
+      LogDisk disk, @Nullable SnapshotRef snapshot, LogFixture old, byte[] hardState)
+      throws IOException {
+    for (int start = 1; start <= 2; start++) {
+      try (LogStore store = disk.open()) {
+        DurableState state = store.recover(snapshot, 1 << 20);
+        assertThat(state.headCertain()).as("the head is certain at start %s", start).isFalse();
+        assertThat(state.hardState()).isEqualTo(hardState);
+        assertThat(state.base()).isEqualTo(old.base());
+        LogStoreContract.assertSame(state.tail(), old.entries());
+      }
     }
   }
 

@@ -62,6 +62,24 @@ public interface LogDisk extends AutoCloseable {
     return false;
   }
 
+  /**
+   * Remembers the current log for {@link #rollBackLog}, with no store open. The next write
+   * truncates the log, and no later one does.
+   *
+   * @return false if the adapter has no way to roll a log back
+   */
+  default boolean rememberLog() throws IOException {
+    return false;
+  }
+
+  /**
+   * Loses all writes to the log since {@link #rememberLog}, with no store open. What the store
+   * keeps beside the log in order to detect such a loss stays.
+   */
+  default void rollBackLog() throws IOException {
+    throw new UnsupportedOperationException("the adapter cannot roll a log back");
+  }
+
   /** Removes the files. */
   @Override
   default void close() throws IOException {}
