@@ -13,6 +13,7 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.sim.contract.LogDisk;
+import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.contract.LogStoreContract;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.world.CrashSwitch;
@@ -45,6 +46,16 @@ final class SimLogStoreTest implements LogStoreContract {
     @Override
     public boolean misdirect(long slot, long other) {
       return disk.misdirect(slot, other);
+    }
+
+    @Override
+    public boolean rememberLog() {
+      return true; // the simulated disk remembers the log before each truncation
+    }
+
+    @Override
+    public void rollBackLog() {
+      assertThat(disk.undoLastTruncation()).isTrue();
     }
   }
 
@@ -119,6 +130,64 @@ final class SimLogStoreTest implements LogStoreContract {
     List<DurableWrite> writes = writes(50);
     assertThatThrownBy(() -> store.write(writes)).isInstanceOf(StorageFault.class);
     return disk;
+  }
+
+  @Test
+  void aLostTailUndoesTheMostRecentTruncationOnce() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    LogFixture log = LogFixture.empty();
+    store.write(List.of(log.append(log.random(1, 5, 10))));
+    store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 4, 10))));
+    ChainHash revived = log.lastHash();
+    log.truncateFrom(5).random(3, 20, 10);
+    store.write(
+        List.of(new DurableWrite(3, new byte[] {3}, List.of(), 5, null, log.entries(5, 24), 24)));
+
+    disk.loseTail(1);
+    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    assertThat(found.head().hash()).isEqualTo(revived);
+    assertThat(found.headCertain()).isFalse();
+    assertThat(found.hardState()).containsExactly(3);
+    assertThat(found.committed()).isEqualTo(24);
+    assertThat(disk.holds(5, log.entry(5).hash())).as("for the oracle").isTrue();
+
+    disk.loseTail(1);
+    assertThat(disk.lastSlot()).isEqualTo(5);
+  }
+
+  @Test
+  void anArmedDiskFailsSoonAfterTheNextTruncationAndLosesIt() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    LogFixture log = LogFixture.empty();
+    disk.loseNextTruncation(2);
+    for (int i = 0; i < 5; i++) {
+      store.write(List.of(log.append(log.random(1, 1, 10))));
+    }
+    ChainHash revived = log.lastHash();
+    store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 1, 10))));
+    store.write(List.of(log.write(new byte[] {2}, 0, null, List.of())));
+    List<DurableWrite> last = List.of(log.append(log.random(2, 1, 10)));
+    assertThatThrownBy(() -> store.write(last)).isInstanceOf(StorageFault.class);
+
+    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    assertThat(found.head().hash()).isEqualTo(revived);
+    assertThat(found.headCertain()).isFalse();
+    assertThat(found.hardState()).containsExactly(2);
+  }
+
+  @Test
+  void aHealedDiskKeepsItsNextTruncation() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    LogFixture log = LogFixture.empty();
+    store.write(List.of(log.append(log.random(1, 5, 10))));
+    disk.loseNextTruncation(1);
+    disk.heal();
+    store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 1, 10))));
+    store.write(List.of(log.append(log.random(2, 1, 10))));
+    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isTrue();
   }
 
   @Test

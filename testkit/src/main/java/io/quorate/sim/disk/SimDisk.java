@@ -14,8 +14,8 @@ import io.quorate.core.port.SmallFile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,13 +58,18 @@ public final class SimDisk {
     }
   }
 
+  /** The log just before a truncation. */
+  private record BeforeTruncation(LogBase base, List<Stored> log) {}
+
   private final List<Stored> log = new ArrayList<>();
   private final List<StoredSnapshot> snapshots = new ArrayList<>();
   private byte @Nullable [] hardState;
   private byte @Nullable [] hardStateBefore;
   private byte @Nullable [] members;
   private LogBase base = LogBase.EMPTY;
-  private final TreeMap<Long, ChainHash> lost = new TreeMap<>();
+  private final HashSet<ChainHash> lost = new HashSet<>();
+  private @Nullable BeforeTruncation beforeTruncation;
+  private final PendingLoss pendingLoss = new PendingLoss();
   private Memory memory = Memory.WHOLE;
   private long committed;
   private @Nullable SnapshotRef receiving;
@@ -114,7 +119,7 @@ public final class SimDisk {
     if (snapshots.stream().anyMatch(stored -> !stored.damaged && stored.ref.slot() >= slot)) {
       return true;
     }
-    return hash.equals(hashAt(slot)) || hash.equals(lost.get(slot));
+    return hash.equals(hashAt(slot)) || lost.contains(hash);
   }
 
   /** Where the complete snapshots were taken, ascending. */
@@ -154,11 +159,19 @@ public final class SimDisk {
    * count as held, as they were when the protocol counted them.
    */
   public void putBack(Copy copy) {
-    TreeMap<Long, ChainHash> held = new TreeMap<>(lost);
-    log.forEach(stored -> held.put(stored.entry().slot(), stored.entry().hash()));
-    wipe();
+    wipeButCountAsHeld();
     take(copy.held);
-    lost.putAll(held);
+  }
+
+  private void wipeButCountAsHeld() {
+    countLogAsLost();
+    List<ChainHash> held = new ArrayList<>(lost);
+    wipe();
+    lost.addAll(held);
+  }
+
+  private void countLogAsLost() {
+    log.forEach(stored -> lost.add(stored.entry().hash()));
   }
 
   private void take(SimDisk other) {
@@ -221,6 +234,7 @@ public final class SimDisk {
   public void heal() {
     syncFails = false;
     readFails = false;
+    pendingLoss.disarm();
     full = false;
     stalledUntilNanos = 0;
   }
@@ -303,14 +317,56 @@ public final class SimDisk {
    * Loses the last entries though they were synced, as a broken write-ahead log does. The loss is
    * known when the log is next read: its head is uncertain until the protocol has written that
    * down.
+   *
+   * <p>Truncations are rare, and undoing one is the harder case. So if the log was truncated, the
+   * loss reaches back to the most recent truncation instead, see {@link #undoLastTruncation}.
    */
   public void loseTail(int entries) {
-    long lastBefore = lastSlot();
-    for (int i = 0; i < entries && !log.isEmpty(); i++) {
-      Entry entry = log.removeLast().entry();
-      lost.put(entry.slot(), entry.hash());
+    if (entries > 0 && undoLastTruncation()) {
+      return;
     }
-    if (lastSlot() < lastBefore && memory.isWhole()) {
+    for (int i = 0; i < entries && !log.isEmpty(); i++) {
+      lost.add(log.removeLast().entry().hash());
+      markEndLost();
+    }
+  }
+
+  /**
+   * Loses all writes to the log from its most recent truncation on, so that the truncated entries
+   * are back. The hard state, the commit marker and the snapshots stay the newest, as in the real
+   * stores, and the head is uncertain.
+   *
+   * @return false if there is no truncation to undo
+   */
+  public boolean undoLastTruncation() {
+    BeforeTruncation before = beforeTruncation;
+    if (before == null) {
+      return false;
+    }
+    beforeTruncation = null;
+    platter = null;
+    countLogAsLost();
+    log.clear();
+    log.addAll(before.log());
+    base = before.base();
+    markEndLost();
+    return true;
+  }
+
+  /**
+   * Makes the disk lose the next truncation of conflicting entries. It takes {@code writes} more
+   * writes and fails the last of them, so the replica halts. The next start finds the log as after
+   * {@link #undoLastTruncation}.
+   *
+   * <p>A loss at a random time rarely shows anything, because by then a snapshot has replaced the
+   * revived entries, on this disk or on the leader's.
+   */
+  public void loseNextTruncation(int writes) {
+    pendingLoss.arm(writes);
+  }
+
+  private void markEndLost() {
+    if (memory.isWhole()) {
       memory = Memory.END_LOST;
     }
   }
@@ -335,6 +391,8 @@ public final class SimDisk {
     members = null;
     base = LogBase.EMPTY;
     lost.clear();
+    pendingLoss.clear();
+    beforeTruncation = null;
     memory = Memory.WHOLE;
     committed = 0;
     receiving = null;
@@ -348,10 +406,7 @@ public final class SimDisk {
    * @param record the protocol's own, put there by an operator
    */
   public void lose(byte[] record) {
-    TreeMap<Long, ChainHash> held = new TreeMap<>(lost);
-    log.forEach(stored -> held.put(stored.entry().slot(), stored.entry().hash()));
-    wipe();
-    lost.putAll(held);
+    wipeButCountAsHeld();
     hardState = record.clone();
   }
 
@@ -374,6 +429,7 @@ public final class SimDisk {
     byte @Nullable [] hardStateThen = hardState;
     Memory memoryThen = memory;
     long committedThen = committed;
+    BeforeTruncation beforeTruncationThen = beforeTruncation;
     platter =
         () -> {
           log.clear();
@@ -382,12 +438,25 @@ public final class SimDisk {
           hardState = hardStateThen;
           memory = memoryThen;
           committed = committedThen;
+          beforeTruncation = beforeTruncationThen;
         };
   }
 
   /** All that can be read is written again, and synced. */
   void writeAgain() {
     platter = null;
+  }
+
+  /** Returns true if the disk has lost a truncation, and so must fail the current write. */
+  boolean hasLostTruncation() {
+    return pendingLoss.hasStruck();
+  }
+
+  /** Rolls the log back if a truncation was lost while the last replica ran. */
+  void revealLostTruncation() {
+    if (pendingLoss.takeStruck()) {
+      undoLastTruncation();
+    }
   }
 
   /** Whether this sync fails; asked once for each. */
@@ -444,6 +513,7 @@ public final class SimDisk {
   /** Applies one write, wholly; returns the entries that it truncated. */
   List<Entry> apply(DurableWrite write) {
     writes++;
+    pendingLoss.onWrite();
     byte[] state = write.hardState();
     if (state != null) {
       hardStateBefore = hardState;
@@ -463,6 +533,12 @@ public final class SimDisk {
     if (truncateFrom > 0) {
       Check.that(
           truncateFrom > base.slot(), "truncates from %s, base %s", truncateFrom, base.slot());
+      if (truncateFrom <= lastSlot()) {
+        beforeTruncation = new BeforeTruncation(base, List.copyOf(log));
+        if (write.base() == null) { // otherwise a snapshot replaces the log
+          pendingLoss.onTruncation();
+        }
+      }
       while (lastSlot() >= truncateFrom) {
         discarded.add(log.removeLast().entry());
       }

@@ -54,6 +54,7 @@ public final class SimLogStore implements LogStore {
     recovered = true;
     synchronized (disk) {
       disk.writeAgain();
+      disk.revealLostTruncation();
       return prove(snapshot, tailBytesMax);
     }
   }
@@ -123,7 +124,7 @@ public final class SimLogStore implements LogStore {
       }
       observer.onDurable(write, discarded);
     }
-    if (whole < writes.size()) {
+    if (whole < writes.size() || disk.hasLostTruncation()) {
       throw new StorageFault("simulated: sync failed");
     }
   }

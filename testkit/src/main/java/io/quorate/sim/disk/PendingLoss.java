@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.disk;
+
+/** Decides when a disk loses a truncation, see {@link SimDisk#loseNextTruncation}. */
+final class PendingLoss {
+  /** Writes from the truncation to the loss; 0 if no loss is pending. */
+  private int writesLeft;
+
+  private boolean truncated;
+  private boolean struck;
+
+  /** Schedules a loss this many writes after the next truncation. */
+  void arm(int writes) {
+    writesLeft = writes;
+    truncated = false;
+  }
+
+  /** Cancels a loss that has not happened yet. */
+  void disarm() {
+    arm(0);
+  }
+
+  /** Forgets everything, for a new disk. */
+  void clear() {
+    disarm();
+    struck = false;
+  }
+
+  void onTruncation() {
+    truncated = writesLeft > 0;
+  }
+
+  void onWrite() {
+    if (truncated && --writesLeft == 0) {
+      truncated = false;
+      struck = true;
+    }
+  }
+
+  boolean hasStruck() {
+    return struck;
+  }
+
+  /** Returns true once for each loss that has happened. */
+  boolean takeStruck() {
+    boolean was = struck;
+    struck = false;
+    return was;
+  }
+}
