@@ -213,6 +213,22 @@ final class RaftMutants {
             "new HardState(term, votedFor).encode()");
   }
 
+  /** Entries that a lost truncation has revived count as committed. */
+  static SourceMutant commitMarkerBelieved() {
+    return SourceMutant.named(
+            "trust the commit marker after a lost tail (rule: Trust no description of a log that"
+                + " lost its tail)")
+        .replace(RAFT, LOG, "entries.ignoreCommitMarker();", "");
+  }
+
+  /** The store reports a loss only until the next hard state is written. */
+  static SourceMutant commitMarkerBelievedAfterRestart() {
+    return SourceMutant.named(
+            "trust the commit marker at the second start after a lost tail (rule: Trust no"
+                + " description of a log that lost its tail)")
+        .replace(RAFT, LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
+  }
+
   /** §5.4.3: what was committed before a restart counts for nothing after it. */
   static SourceMutant commitsForgotten() {
     return SourceMutant.named(

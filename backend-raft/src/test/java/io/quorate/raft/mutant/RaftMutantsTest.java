@@ -130,6 +130,16 @@ final class RaftMutantsTest implements MutantSuite {
             "norDoesOneWhenNothingTellsOfTheLoss",
             ""),
         story(
+            RaftMutants.commitMarkerBelieved(),
+            DamagedLogStoriesTest.class,
+            "aLostTruncationIsRepairedFromPeers",
+            "stands aside"),
+        story(
+            RaftMutants.commitMarkerBelievedAfterRestart(),
+            DamagedLogStoriesTest.class,
+            "aLostTruncationIsRepairedFromPeers",
+            "stands aside"),
+        story(
             RaftMutants.commitsForgotten(),
             CommittedBeforeTest.class,
             "committedEntriesAreNotTruncatedAfterARestartEither",

@@ -164,6 +164,12 @@ public final class DamagedLogStoriesTest {
         Scenario.of(RaftWorlds.with(config)).limits(limits(1 << 30, Duration.ZERO)).start());
   }
 
+  @Test
+  public void aLostTruncationIsRepairedFromPeers() {
+    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
+        () -> RaftWorlds.with(RaftConfig.defaults()));
+  }
+
   @Test // nobody else has it, and all say so: it was never committed
   void anEntryThatWasNeverCommittedIsGivenUp() {
     Scenario s = forgetful().start();

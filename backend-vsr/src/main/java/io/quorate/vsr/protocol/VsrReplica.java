@@ -439,6 +439,10 @@ public final class VsrReplica implements ReplicaCore {
     Primary leading = primary;
     if (leading != null) {
       leading.onGetPrepares(from, question, now, out);
+    } else if (log.muted() && group.leads(log.view())) {
+      // Backups do not verify ops from their primary, and these may be ops that it had truncated.
+      // Rule: Trust no description of a log that lost its tail.
+      out.trace(new Trace.Ignored(from, question.name(), "its log may not be that of the view"));
     } else {
       supplier.give(from, question.fromOp(), question.throughOp(), out);
     }

@@ -376,13 +376,31 @@ final class VsrMutants {
         .replace(VSR, GATHERING, "!log.membersUnread()", "true");
   }
 
-  /** A superblock that may be older than the log must fit it all the same. */
+  /** The target is applied to a log that is older or newer than the superblock. */
   static SourceMutant oldTargetBelieved() {
-    return SourceMutant.named("believe the target of a superblock that may be an old one")
+    return SourceMutant.named(
+            "keep the target after a lost tail (rule: Trust no description of a log that lost its"
+                + " tail)")
         .replace(
-            "backend-vsr",
-            "io.quorate.vsr.protocol.log.VsrLog",
-            " || state.memory() == Memory.PROMISES_LOST,",
-            ",");
+            VSR,
+            LOG,
+            "entries.ignoreCommitMarker();",
+            "entries.ignoreCommitMarker();\n      restoreTarget(found.target());");
+  }
+
+  /** Ops that a lost truncation has revived count as committed. */
+  static SourceMutant commitMarkerBelieved() {
+    return SourceMutant.named(
+            "trust the commit marker after a lost tail (rule: Trust no description of a log that"
+                + " lost its tail)")
+        .replace(VSR, LOG, "entries.ignoreCommitMarker();", "");
+  }
+
+  /** A former primary gives its backups ops that it had truncated. */
+  static SourceMutant revivedOpsSupplied() {
+    return SourceMutant.named(
+            "supply ops as the primary after a lost tail (rule: Trust no description of a log that"
+                + " lost its tail)")
+        .replace(VSR, REPLICA, "log.muted() && group.leads(log.view())", "false");
   }
 }

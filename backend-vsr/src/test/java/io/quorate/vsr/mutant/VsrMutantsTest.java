@@ -13,6 +13,7 @@ import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.protocol.AmnesiaTest;
 import io.quorate.vsr.protocol.DamageTest;
+import io.quorate.vsr.protocol.LostTruncationTest;
 import io.quorate.vsr.protocol.MemberChangeTest;
 import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
@@ -57,25 +58,24 @@ final class VsrMutantsTest implements MutantSuite {
     }
   }
 
-  /** The same kind of world for as long as {@code quorate sim} runs it. */
-  static final class Minute implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return Simulation.of(VsrWorlds.swarm())
-          .time(Duration.ofSeconds(60))
-          .seed(seed)
-          .run()
-          .failure();
-    }
-  }
-
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        new MutantCase(
+        story(
             VsrMutants.oldTargetBelieved(),
-            new Worlds(Minute.class, 140091, 1),
+            LostTruncationTest.class,
+            "aTargetThatDoesNotFitTheLogIsDropped",
             "does not begin with what is here"),
+        story(
+            VsrMutants.commitMarkerBelieved(),
+            DamagedLogStoriesTest.class,
+            "aLostTruncationIsRepairedFromPeers",
+            "stands aside"),
+        story(
+            VsrMutants.revivedOpsSupplied(),
+            LostTruncationTest.class,
+            "aFormerPrimarySuppliesNoOpsInItsView",
+            "revived ops"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             StateTransferTest.class,

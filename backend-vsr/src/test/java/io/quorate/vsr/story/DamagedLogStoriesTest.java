@@ -10,6 +10,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.vsr.VsrConfig;
@@ -48,6 +49,12 @@ public final class DamagedLogStoriesTest {
     s.puts(1, 5, 100);
     s.restart(backup);
     checkMended(s);
+  }
+
+  @Test
+  public void aLostTruncationIsRepairedFromPeers() {
+    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
+        () -> VsrWorlds.with(VsrConfig.defaults()));
   }
 
   @Test // whoever is next mends its log before it leads

@@ -85,6 +85,15 @@ public final class EntryLog {
     writes.restoreNote(everCommitted());
   }
 
+  /**
+   * Ignores the commit marker that {@link #restore} found. The protocol calls this at every start
+   * until it has recovered from a lost tail: the loss may have undone a truncation, so the marker
+   * may describe other entries than those in this log. See {@link DurableState#headCertain}.
+   */
+  public void ignoreCommitMarker() {
+    committedBefore = 0;
+  }
+
   /** The recent end of the log. */
   public LogView window() {
     return tail;
@@ -237,7 +246,7 @@ public final class EntryLog {
 
   /**
    * Last slot that is known to be committed, by what this run has heard or by what an earlier one
-   * had. It may be beyond the end of a log that has lost it. Rule: Remember what is committed.
+   * had. Rule: Remember what is committed.
    */
   public long everCommitted() {
     return Math.max(commit, committedBefore);

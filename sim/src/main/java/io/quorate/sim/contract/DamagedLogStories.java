@@ -5,16 +5,20 @@ package io.quorate.sim.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.log.ChainHash;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Damaged entries in a group of three whose replicas take snapshots each by itself, only when they
- * are told to, and keep next to nothing of the log in memory or before a snapshot.
- */
+/** Stories of a damaged log in a group of three. */
 public final class DamagedLogStories {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final long ROTTEN = 5;
@@ -24,6 +28,9 @@ public final class DamagedLogStories {
   /**
    * The leader has applied an entry that rots, and the others have only snapshots of it. A quiet
    * group may take weeks until the leader's next snapshot, which a newcomer must not wait for.
+   *
+   * @param s a group whose replicas take snapshots independently and only on request, and keep
+   *     almost none of the log in memory or before a snapshot
    */
   public static void aLeaderThatCannotFeedLetsAnotherLead(Scenario s) {
     SimNode old = s.leader();
@@ -45,5 +52,96 @@ public final class DamagedLogStories {
     s.until(() -> newcomer.commitSlot() >= committed, SOON, "the newcomer is fed");
     assertThat(s.leader()).isNotSameAs(old);
     s.check();
+  }
+
+  /**
+   * An old leader replaces its uncommitted entries, and then its disk loses that truncation and all
+   * later writes to the log. It must recover from its peers and apply none of the revived entries.
+   * Runs with a revived log that is longer and one that is shorter than the lost one, and with a
+   * snapshot that is newer than the revived entries.
+   *
+   * @param backend returns the backend for each new group
+   */
+  public static void aLostTruncationIsRepairedFromPeers(Supplier<SimBackend> backend) {
+    for (int starts = 1; starts <= 2; starts++) {
+      Scenario longer = Scenario.of(backend.get()).start();
+      recover(longer, loseTruncation(longer, 8, 1), starts);
+      Scenario shorter = Scenario.of(backend.get()).start();
+      recover(shorter, loseTruncation(shorter, 2, 10), starts);
+    }
+    Scenario s = Scenario.of(backend.get()).limits(frequentSnapshots()).start();
+    SimNode node = loseTruncation(s, 2, 40);
+    assertThat(node.disk().snapshotSlots().getLast()).isGreaterThan(node.disk().lastSlot());
+    recover(s, node, 1);
+  }
+
+  private static RuntimeLimits frequentSnapshots() {
+    RuntimeLimits d = RuntimeLimits.DEFAULT;
+    return new RuntimeLimits(
+        d.commandBytesMax(),
+        d.inFlightBytesMax(),
+        d.batchBytesMax(),
+        d.batchCommandsMax(),
+        d.readsWaitingMax(),
+        d.readTimeout(),
+        d.inboxMessagesMax(),
+        d.applyBacklogBytesMax(),
+        /* snapshotEveryLogBytes= */ 3_000,
+        d.snapshotsKept(),
+        d.tailBytesMax(),
+        d.sessionsMax());
+  }
+
+  /** Returns a stopped replica whose log holds entries that it had truncated. */
+  private static SimNode loseTruncation(Scenario s, int uncommitted, int committed) {
+    s.puts(1, 3, 10);
+    s.untilEqual();
+    SimNode old = s.leader();
+    s.isolate(old);
+    long slot = old.disk().lastSlot() + 1;
+    for (int i = 0; i < uncommitted; i++) {
+      s.client(1).put(1, 100 + i);
+      s.run(Duration.ofMillis(10));
+    }
+    ChainHash neverCommitted = old.disk().hashAt(slot);
+    assertThat(neverCommitted).as("the old leader has an uncommitted entry").isNotNull();
+    s.crash(old);
+    s.untilAnotherLeads(SOON, old);
+    s.puts(2, committed, 10);
+    s.check();
+    s.run(Duration.ofMillis(200)); // until the commit marker is written
+    s.crash(old);
+    long lostEnd = old.disk().lastSlot();
+    assertThat(old.disk().undoLastTruncation()).isTrue();
+    assertThat(old.disk().lastSlot() > lostEnd)
+        .as("the revived log is longer")
+        .isEqualTo(uncommitted > committed);
+    assertThat(old.disk().hashAt(slot)).isEqualTo(neverCommitted);
+    return old;
+  }
+
+  /** After the first start the store no longer reports the loss; only the hard state does. */
+  private static void recover(Scenario s, SimNode node, int starts) {
+    s.isolate(node);
+    for (int i = 0; i < starts; i++) {
+      s.crash(node);
+      s.restart(node);
+      s.run(Duration.ofMillis(100));
+      assertThat(roleOf(node)).isEqualTo(Role.RECOVERING);
+    }
+    s.heal();
+    s.until(() -> roleOf(node) == Role.FOLLOWER, SOON, "it recovers from its peers");
+    s.puts(2, 1, 10);
+    s.check();
+
+    // Now the commit marker is trusted again, and must describe the repaired log.
+    s.crash(node);
+    s.check();
+    assertThat(roleOf(node)).isEqualTo(Role.FOLLOWER);
+  }
+
+  private static @Nullable Role roleOf(SimNode node) {
+    ReplicaStatus status = node.status();
+    return status == null ? null : status.role();
   }
 }

@@ -64,6 +64,9 @@ public final class RaftLog {
     if (found.compareTo(memory) > 0) {
       remember(found);
     }
+    if (!memory.isWhole()) {
+      entries.ignoreCommitMarker(); // Rule: Trust no description of a log that lost its tail.
+    }
     if (lastTerm() > term) {
       // The snapshot of a later term was stored before the term was. No vote of that term can have
       // left, since votes leave after the term is durable.

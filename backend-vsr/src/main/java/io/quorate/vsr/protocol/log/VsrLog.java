@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The log of the last normal view is what is here up to {@link #last}, and behind it, by name
  * only, what {@link #target} says. The entries that are here are always the beginning of that log:
  * what conflicts with it goes in the same write that installs it, and nothing else ever goes. Rule:
- * Keep the old log until the new one is installed.
+ * Keep the old log until the new one is installed. The exception is a {@link #muted} replica, whose
+ * entries may be those of an earlier view until it has installed its primary's log.
  *
  * <p>Invariants: last normal view ≤ view; last ≤ op; view, last normal view and commit never
  * decrease; nothing at or below {@link #everCommitted} is ever truncated.
@@ -71,24 +72,32 @@ public final class VsrLog {
     told = found.members();
     snapshot = state.snapshot();
     entries.restore(state);
-    LogShape aim = found.target();
-    if (aim != null && aim.op() > last() && aim.base() <= last()) {
-      // A snapshot of a later view may have been stored before that view's log was installed. What
-      // it contradicts was never committed, and never acknowledged here, where it never was.
-      // And if promises are lost, the superblock may be older than the log.
-      boolean fits = aim.viewAt(last()) == viewAt(last());
-      Check.that(
-          fits || isSnapshot(last()) || state.memory() == Memory.PROMISES_LOST,
-          "the log of view %s does not begin with what is here, up to %s",
-          lastNormalView,
-          last());
-      target = fits ? aim.from(last()) : null;
-    }
     if (state.memory() == Memory.PROMISES_LOST) {
       incarnations.forget();
       mute(true);
     } else if ((!state.headCertain() || state.committed() > last()) && !muted) {
       mute(true);
+    }
+    // The loss may have undone a truncation. Then neither the commit marker nor the target belongs
+    // to the entries that are here. Rule: Trust no description of a log that lost its tail.
+    if (muted) {
+      entries.ignoreCommitMarker();
+    } else {
+      restoreTarget(found.target());
+    }
+  }
+
+  private void restoreTarget(@Nullable LogShape aim) {
+    if (aim != null && aim.op() > last() && aim.base() <= last()) {
+      // A snapshot of a later view may have been stored before that view's log was installed. What
+      // it contradicts was never committed, and never acknowledged here, where it never was.
+      boolean fits = aim.viewAt(last()) == viewAt(last());
+      Check.that(
+          fits || isSnapshot(last()),
+          "the log of view %s does not begin with what is here, up to %s",
+          lastNormalView,
+          last());
+      target = fits ? aim.from(last()) : null;
     }
   }
 
