@@ -83,6 +83,12 @@ public final class DamagedLogStoriesTest {
   }
 
   @Test
+  public void aLostTruncationIsRepairedFromPeers() {
+    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
+        () -> PaxosWorlds.with(PaxosConfig.defaults()));
+  }
+
+  @Test
   public void aLeaderThatCannotFeedLetsAnotherLead() {
     DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(group());
   }

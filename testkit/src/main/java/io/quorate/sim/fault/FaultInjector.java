@@ -391,6 +391,7 @@ public final class FaultInjector {
       default -> {
         node.crash();
         node.disk().loseTail((int) fault.amount());
+        node.disk().loseNextTruncation((int) fault.amount());
         if (fault.kind() == FaultKind.LOSE_MARKER) {
           node.disk().loseMarker();
         }

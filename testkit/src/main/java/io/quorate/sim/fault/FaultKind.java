@@ -56,7 +56,11 @@ public enum FaultKind {
   ROT("rot", "disk-rot"),
   /** A bit of the newest snapshot flips. */
   ROT_SNAPSHOT("rot-snapshot", "disk-rot"),
-  /** A crash after which the last {@code amount} synced entries are gone. */
+  /**
+   * A crash after which the last {@code amount} synced entries are gone, or all writes from the
+   * most recent truncation on. The disk also loses its next truncation, {@code amount} writes after
+   * it.
+   */
   LOSE_TAIL("lose-tail", "disk-tail"),
   /**
    * The same, and what tells of the loss is gone, too: the disk has an older hard state, and nobody
