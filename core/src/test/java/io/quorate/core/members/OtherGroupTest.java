@@ -21,6 +21,7 @@ final class OtherGroupTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
   private static final NodeId N3 = NodeId.of("n3");
+  private static final NodeId N4 = NodeId.of("n4");
   private static final List<NodeId> ALL = List.of(N1, N2, N3);
   private static final GroupIdentity PRODUCTION = GroupIdentity.of(100);
   private static final GroupIdentity TEST = GroupIdentity.of(200);
@@ -73,6 +74,16 @@ final class OtherGroupTest {
     return List.of(n1, n2);
   }
 
+  /** Returns n4, which has replaced n1 in the group of this member, and has met the member. */
+  private Node joined(Node member, GroupIdentity id) {
+    Node n4 = new Node(N4, id);
+    Configuration changed = Configuration.ofVoters(List.of(N2, N3, N4));
+    member.replica.committed(60, changed);
+    n4.replica.committed(60, changed);
+    assertThat(n4.handshake(member)).isNull();
+    return n4;
+  }
+
   private static void assertRejectedWithoutTrace(Node production, Node other, String reason) {
     byte @Nullable [] before = production.disk;
 
@@ -121,6 +132,47 @@ final class OtherGroupTest {
     other.replica.committed(900, Configuration.ofVoters(List.of(other.self)));
 
     assertRejectedWithoutTrace(group(PRODUCTION).getLast(), other, "another group");
+  }
+
+  @Test
+  void aNewMemberOfAGroupWithoutAnIdStopsNoReplica() {
+    Node n4 = joined(new Node(N2, GroupIdentity.UNKNOWN), GroupIdentity.UNKNOWN);
+
+    assertRejectedWithoutTrace(group(PRODUCTION).getLast(), n4, "reports no group id");
+  }
+
+  @Test
+  void aLaterMembershipOfAGroupWithoutAnIdRemovesNoReplica() {
+    Node other = new Node(N4, GroupIdentity.UNKNOWN);
+    other.replica.committed(900, Configuration.ofVoters(List.of(N4)));
+
+    assertRejectedWithoutTrace(group(PRODUCTION).getLast(), other, "reports no group id");
+  }
+
+  @Test
+  void aRecoveredReplicaOfAGroupWithoutAnIdStopsNoReplica() {
+    Node recovered = new Node(N1, GroupIdentity.UNKNOWN);
+    Membership.writeAfterLostDisk(recovered, ALL, 1_800_000_000);
+    recovered.start();
+    assertThat(recovered.handshake(new Node(N2, GroupIdentity.UNKNOWN))).isNull();
+
+    assertRejectedWithoutTrace(group(PRODUCTION).getLast(), recovered, "reports no group id");
+  }
+
+  @Test
+  void aSurvivorWithoutAnIdStopsEmptyDisksAndOldCopies() {
+    List<Node> group = group(GroupIdentity.UNKNOWN);
+    Node survivor = group.getFirst();
+    Node n2 = group.getLast();
+    n2.replica.identify(PRODUCTION);
+    byte @Nullable [] copy = n2.disk;
+    n2.start();
+    assertThat(survivor.handshake(n2)).isNull();
+
+    n2.disk = copy;
+    n2.start();
+    assertThat(n2.handshake(survivor)).contains("n1 remembers start 2");
+    assertThat(new Node(N2, TEST).handshake(survivor)).contains("n1 remembers start 2");
   }
 
   @Test

@@ -3,10 +3,13 @@
 package io.quorate.it.backup;
 
 import static io.quorate.it.backup.Diary.bytes;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.api.Session;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.it.process.Await;
 import io.quorate.node.Backups;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -99,6 +103,40 @@ class ScheduledBackupsTest {
     }
 
     assertThat(names(backups)).contains(ofLostGroup);
+  }
+
+  @Test
+  void aReplicaOfAnotherGroupAtAConfiguredAddressIsNotBackedUp() throws IOException {
+    Path backups = folder.resolve("backups");
+    TestGroup other = TestGroup.of(folder.resolve("other"), "raft", 1, "");
+    Files.writeString(other.config(), Files.readString(other.config()).replace("n1 =", "a1 ="));
+    TestGroup group = TestGroup.of(folder.resolve("own"), "raft", 1, "");
+    group.start("n1").close();
+    Files.writeString(
+        group.config(),
+        """
+        quorate.members.a1 = "%s"
+        quorate.backup { to = "%s", every = 1 s, keep = 1 }
+        """
+            .formatted(other.node("a1").members().get(NodeId.of("a1")), backups),
+        StandardOpenOption.APPEND);
+
+    try (QuorateNode foreign = other.start("a1")) {
+      Session unused = foreign.log().openSession().join(); // it has an id from here on
+      try (QuorateNode node = group.start("n1")) {
+        Await.until(
+            () -> detail(node, "last_backup_failed").contains("another group"),
+            () -> "no failure in " + node.status());
+      }
+      String id = detail(foreign, GroupIdentity.DETAIL);
+      for (String name : names(backups)) {
+        assertThat(Files.readString(backups.resolve(name), ISO_8859_1)).doesNotContain(id);
+      }
+    }
+  }
+
+  private static String detail(QuorateNode node, String key) {
+    return node.status().protocol().details().getOrDefault(key, "");
   }
 
   private static NodeId leader(SortedMap<NodeId, QuorateNode> nodes) {
