@@ -65,11 +65,16 @@ record PeerCheck(
               + ". It is let in with its newest files, or after quorate recover --amnesia"
               + Membership.MANUAL);
     }
-    Verdict notMembers = checkMembers();
-    if (notMembers != null) {
-      return notMembers;
+    Verdict verdict = checkMembers();
+    if (verdict == null) {
+      verdict = lostHere == null ? new Accepted(learned()) : lostData(lostHere);
     }
-    return lostHere == null ? new Accepted(learned()) : lostData(lostHere);
+    if (verdict instanceof Excluded && mayBeOfOtherGroup()) {
+      return lostHere != null && mayHaveBootstrappedAgain()
+          ? lostData(lostHere)
+          : new Rejected(unproven());
+    }
+    return verdict;
   }
 
   /**
@@ -77,9 +82,29 @@ record PeerCheck(
    * then differ because old copies were put back, which the later checks report.
    */
   private boolean isOfOtherGroup() {
+    return ours.identity().conflictsWith(theirs.identity()) && !hasMetDirectory();
+  }
+
+  /**
+   * A peer without an id runs an earlier release or has just joined. It may connect, but it cannot
+   * exclude a replica that has an id and has never met its directory.
+   */
+  private boolean mayBeOfOtherGroup() {
+    return ours.identity().isKnown() && !theirs.identity().isKnown() && !hasMetDirectory();
+  }
+
+  private boolean hasMetDirectory() {
     Met known = ours.receiver();
-    return ours.identity().conflictsWith(theirs.identity())
-        && (known == null || !theirs.starts().contain(known.last()));
+    return known != null && theirs.starts().contain(known.last());
+  }
+
+  private String unproven() {
+    return peer
+        + " claims that "
+        + self
+        + " was removed or has lost its data, but reports no group id and may belong to another"
+        + " group of the same name. Correct the addresses in quorate.members, or upgrade "
+        + peer;
   }
 
   /**
