@@ -87,7 +87,8 @@ final class IdentityTracker implements ReplySink {
   }
 
   private synchronized void propose() {
-    byte[] payload = IdentityRows.proposal(candidate);
+    // Not the candidate: if a client closed the row, the group keeps the id that it had.
+    byte[] payload = IdentityRows.proposal(members.proposedIdentity());
     if (!inFlight && admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
       inFlight = true;
       batcher.append(CommandKind.OPEN_SESSION, 0, 0, 0, payload, 0, payload.length, this, 0);
