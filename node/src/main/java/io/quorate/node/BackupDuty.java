@@ -103,7 +103,7 @@ final class BackupDuty implements Lead.Duty {
       }
       String name = group.group() + "-" + TIME.format(now) + ENDING;
       try (QuorateClient client = QuorateClient.connect(group)) {
-        var manifest = Backups.take(client, store, name, BackupProgress.NONE);
+        var manifest = Backups.take(client, groupId.get(), store, name, BackupProgress.NONE);
         LOG.info(
             "backed up in {}, up to slot {}, {} bytes",
             store.describe(name),
@@ -112,10 +112,7 @@ final class BackupDuty implements Lead.Duty {
       }
       good = good(store, now);
       if (!good.containsValue(name)) {
-        throw new IOException(
-            store.describe(name)
-                + " was taken from another group of the same name: correct the addresses in"
-                + " quorate.members");
+        throw new IOException(store.describe(name) + " was written, but cannot be read back");
       }
       health.newest(good.lastKey().toEpochMilli());
       while (good.size() > schedule.settings().keep()) {

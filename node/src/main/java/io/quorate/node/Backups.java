@@ -110,17 +110,29 @@ public final class Backups {
       throws IOException {
     BackupPlaces.Named named = named(to);
     try (BackupStore store = place(named).open()) {
-      return take(client, store, named.name(), progress);
+      return take(client, GroupIdentity.UNKNOWN, store, named.name(), progress);
     }
   }
 
+  /** Skips replicas that do not belong to the wanted group, if its id is known. */
   static BackupManifest take(
-      QuorateClient client, BackupStore store, String name, BackupProgress progress)
+      QuorateClient client,
+      GroupIdentity wanted,
+      BackupStore store,
+      String name,
+      BackupProgress progress)
       throws IOException {
     requireFree(store, name);
     BackupSource source = BackupSource.of(client);
     List<String> failures = new ArrayList<>();
     for (ReplicaReport from : source.candidates()) {
+      if (wanted.isKnown() && !wanted.equals(source.groupId(from))) {
+        failures.add(
+            from.protocol().self()
+                + " has no group id or belongs to another group of the same name: correct the"
+                + " addresses in quorate.members");
+        continue;
+      }
       LentSnapshot snapshot;
       BackupManifest manifest;
       try {
