@@ -8,7 +8,6 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.metrics.BackupHealth;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
-import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.plugin.BackupStore;
 import java.io.IOException;
@@ -152,12 +151,15 @@ final class BackupDuty implements Lead.Duty {
   }
 
   private boolean isOwn(BackupStore store, String name) throws IOException {
-    byte[] manifest = store.manifest(name);
     try {
+      byte[] manifest = store.manifest(name);
       return manifest != null
           && BackupManifest.decode(name, manifest).groupId().equals(groupId.get());
-    } catch (DamagedBackup e) {
-      return false; // its owner is unknown
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      LOG.debug("cannot read {}", name, e);
+      return false; // its owner is unknown, and it must not stop new backups
     }
   }
 

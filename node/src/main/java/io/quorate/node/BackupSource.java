@@ -22,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 
 /** Chooses replicas that a backup can be taken from, and has one take a snapshot for it. */
 final class BackupSource {
@@ -79,14 +78,9 @@ final class BackupSource {
     return candidates;
   }
 
-  /** Returns the group id that a replica reports. If it reports none, that of the others counts. */
-  GroupIdentity groupId(ReplicaReport from) {
-    return Stream.concat(Stream.of(from), candidates.stream())
-        .map(report -> report.protocol().details().getOrDefault(GroupIdentity.DETAIL, "0"))
-        .map(GroupIdentity::parse)
-        .filter(GroupIdentity::isKnown)
-        .findFirst()
-        .orElse(GroupIdentity.UNKNOWN);
+  /** Returns the group id that a replica reports. */
+  static GroupIdentity groupId(ReplicaReport from) {
+    return GroupIdentity.parse(from.protocol().details().getOrDefault(GroupIdentity.DETAIL, "0"));
   }
 
   /**

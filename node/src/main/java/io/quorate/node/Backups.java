@@ -126,7 +126,7 @@ public final class Backups {
     BackupSource source = BackupSource.of(client);
     List<String> failures = new ArrayList<>();
     for (ReplicaReport from : source.candidates()) {
-      if (wanted.isKnown() && !wanted.equals(source.groupId(from))) {
+      if (wanted.isKnown() && !wanted.equals(BackupSource.groupId(from))) {
         failures.add(
             from.protocol().self()
                 + " has no group id or belongs to another group of the same name: correct the"
@@ -138,7 +138,7 @@ public final class Backups {
       try {
         progress.begins(from.protocol().self() + " writes a snapshot");
         snapshot = source.snapshot(from);
-        manifest = manifest(from, source.groupId(from), snapshot);
+        manifest = manifest(from, BackupSource.groupId(from), snapshot);
       } catch (IOException e) {
         failures.add(unlessInterrupted(e));
         continue;

@@ -711,7 +711,7 @@ final class ClientSession implements Session {
       client.askWhoLeads(silentNode, id, nanos);
     }
     if (keepAlive) {
-      signOfLife = client.keepAlive(id);
+      signOfLife = client.keepAlive(openedIn, id);
     }
     for (long sequence : late) {
       expire(sequence);

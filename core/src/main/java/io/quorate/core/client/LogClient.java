@@ -322,9 +322,12 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /** Tells the group that a session is alive although it has nothing to say. */
-  Future<Receipt> keepAlive(long session) {
+  Future<Receipt> keepAlive(GroupIdentity openedIn, long session) {
+    byte[] payload = KeepAlive.encode(new long[] {session}, 1);
     return call(
-        submission(CommandKind.KEEP_ALIVE, KeepAlive.encode(new long[] {session}, 1)),
+        (gateway, sink, tag) ->
+            gateway.submit(
+                openedIn, CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, sink, tag),
         OneShot.Kind.COMMAND,
         Function.identity(),
         new Answer<>(ClientOptions.DIRECT),

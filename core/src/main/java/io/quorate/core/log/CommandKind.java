@@ -51,6 +51,11 @@ public enum CommandKind {
     return number;
   }
 
+  /** Returns true if the command acts on a session that a client has opened before. */
+  public boolean usesSession() {
+    return this == SESSION || this == CLOSE_SESSION || this == KEEP_ALIVE;
+  }
+
   /** Returns the kind with this number. */
   public static CommandKind ofNumber(int number) {
     if (number < 1 || number >= BY_NUMBER.length) {

@@ -288,7 +288,16 @@ public final class Membership {
    *
    * @return why the two must not talk; null if they may
    */
-  public synchronized @Nullable String meet(NodeId from, Greeting theirs) {
+  public @Nullable String meet(NodeId from, Greeting theirs) {
+    return check(from, theirs, true);
+  }
+
+  /** Same as {@link #meet}, for a peer that opened the connection from an unknown address. */
+  public @Nullable String meetCaller(NodeId from, Greeting theirs) {
+    return check(from, theirs, false);
+  }
+
+  private synchronized @Nullable String check(NodeId from, Greeting theirs, boolean dialed) {
     if (file == null) {
       boolean foreign = record.identity().conflictsWith(theirs.identity());
       return foreign ? PeerCheck.otherGroup(self, record.identity(), from, theirs) : null;
@@ -296,7 +305,7 @@ public final class Membership {
     if (record.aside() != null) {
       return excluded();
     }
-    switch (new PeerCheck(self, record, inForce, greeting(from), from, theirs).verdict()) {
+    switch (new PeerCheck(self, record, inForce, greeting(from), from, theirs, dialed).verdict()) {
       case PeerCheck.Rejected rejected -> {
         return rejected.reason();
       }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param stored what this replica has stored
  * @param inForce the latest configuration in the log, committed or not
  * @param ours the greeting that this replica sends to the peer
+ * @param dialed whether this replica reached the peer at the address that it has for that member
  */
 record PeerCheck(
     NodeId self,
@@ -26,7 +27,8 @@ record PeerCheck(
     @Nullable Configuration inForce,
     Greeting ours,
     NodeId peer,
-    Greeting theirs) {
+    Greeting theirs,
+    boolean dialed) {
 
   /** The result of the check. */
   sealed interface Verdict {}
@@ -109,10 +111,12 @@ record PeerCheck(
 
   /**
    * A majority that lost its disks bootstraps a new group with a new id, and a survivor must stop
-   * it. Such a group has never met the survivor, although it is one of its initial members.
+   * it. Such a group has never met the survivor, although it is one of its initial members and
+   * answers at that member's address.
    */
   private boolean mayHaveBootstrappedAgain() {
-    return ours.receiver() == null
+    return dialed
+        && ours.receiver() == null
         && stored.starts().generation() == 0
         && stored.place().since() == 0
         && stored.place().committed().has(peer);

@@ -44,6 +44,14 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Same as {@link #meet(NodeId, Greeting)}, for a connection that the other replica opened. Its
+     * name is then only a claim, since it did not have to be at the member's address.
+     */
+    default @Nullable String meetCaller(NodeId from, Greeting theirs) {
+      return meet(from, theirs);
+    }
+
+    /**
      * The connection with a replica that was met ended, and nothing more comes over it. Must not
      * block; {@link #flush} follows, and {@link #parted} sometime later.
      */

@@ -155,7 +155,7 @@ final class Door implements ReplicaDoor {
       ReplySink sink,
       long tag) {
     Refusal refusal = refusalOf(kind, sequence, payloadBytes);
-    if (refusal == null && (kind == CommandKind.SESSION || kind == CommandKind.CLOSE_SESSION)) {
+    if (refusal == null && kind.usesSession()) {
       refusal = identity.check(openedIn, session);
     }
     if (kind == CommandKind.OPEN_SESSION

@@ -174,6 +174,13 @@ public final class Replica implements AutoCloseable {
     }
 
     @Override
+    public @Nullable String meetCaller(NodeId from, Greeting theirs) {
+      String refused = parts.members().meetCaller(from, theirs);
+      standAsideIfAsked();
+      return refused;
+    }
+
+    @Override
     public void lost(NodeId from) {
       queue.disconnected(from);
     }

@@ -187,6 +187,16 @@ final class OtherGroupTest {
   }
 
   @Test
+  void aCallerCannotStopAGroupWithAMemberThatNeverStarted() {
+    Node other = group(TEST).getFirst();
+    Node n2 = new Node(N2, PRODUCTION);
+
+    assertThat(n2.replica.meetCaller(N1, other.replica.greeting(N2))).contains("another group");
+
+    assertThat(n2.start().aside()).isNull();
+  }
+
+  @Test
   void aSurvivorStopsOldCopiesThatAdoptedAnotherId() {
     List<Node> group = group(GroupIdentity.UNKNOWN);
     Node survivor = group.getFirst();

@@ -6,6 +6,7 @@ import static io.quorate.it.backup.Diary.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Session;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.core.group.GroupIdentity;
@@ -15,7 +16,11 @@ import io.quorate.node.QuorateNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +91,34 @@ class GroupIdTest {
         assertThat(TestGroup.diary(node)).isEqualTo("before after");
         assertThat(awaitId(node)).isNotEqualTo(id);
       }
+    }
+  }
+
+  @Test
+  void aReplicaOfAnotherGroupDoesNotStopAGroupWithAMemberThatNeverStarted() throws IOException {
+    TestGroup production = TestGroup.of(folder.resolve("production"), "raft", 3, "");
+    TestGroup test = TestGroup.of(folder.resolve("test"), "raft", 3, "");
+    try (QuorateNode n1 = test.start("n1");
+        QuorateNode unused = test.start("n2")) {
+      assertThat(awaitId(n1)).isNotEmpty();
+    }
+    Files.writeString(
+        test.config(),
+        "quorate.members.n2 = \"%s\"\n"
+            .formatted(production.node("n2").members().get(NodeId.of("n2"))),
+        StandardOpenOption.APPEND);
+
+    try (QuorateNode n2 = production.start("n2");
+        QuorateNode n3 = production.start("n3")) {
+      assertThat(awaitId(n2)).isEqualTo(awaitId(n3));
+      try (QuorateNode unused = test.start("n1");
+          QuorateClient client = test.connect()) {
+        Supplier<String> health =
+            () -> client.report(NodeId.of("n1"), Duration.ofSeconds(10)).join().health();
+        Await.until(() -> health.get().matches(".*(another group|takes no part).*"), health);
+      }
+
+      assertThat(n2.status().health()).doesNotContain("takes no part");
     }
   }
 

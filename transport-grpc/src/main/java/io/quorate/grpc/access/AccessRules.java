@@ -24,6 +24,11 @@ public record AccessRules(
     rights = Map.copyOf(rights);
   }
 
+  /** Returns true if a certificate may operate the group, and so change its members. */
+  public boolean mayOperate(CertificateNames certificate) {
+    return of(certificate.all()) == Right.OPERATE;
+  }
+
   Right of(Iterable<String> names) {
     Right most = anybody;
     for (String name : names) {

@@ -220,9 +220,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       ClientStream.refuse(sink, tag, unconnected());
       return;
     }
-    boolean namesSession = kind == CommandKind.SESSION || kind == CommandKind.CLOSE_SESSION;
     present.offer(
-        namesSession ? openedIn : null,
+        kind.usesSession() ? openedIn : null,
         Records.What.COMMAND,
         kind.number(),
         session,

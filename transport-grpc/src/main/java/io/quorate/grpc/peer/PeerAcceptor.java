@@ -187,6 +187,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       inbox.meet(
           peer,
           Handshake.greeting(hello),
+          false,
           loop,
           refused -> onMet(refused == null ? peers.admit(peer) : met, incarnation, refused, loop));
     }
@@ -203,6 +204,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (refused != null) {
         met.failed(new ConnectionProblem(ConnectionProblem.Kind.WITHOUT_MEMORY, refused));
         stream.close(Status.FAILED_PRECONDITION.withDescription(refused));
+        peers.refused(met.peer());
         return;
       }
       link = met;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Checks that a peer's certificate belongs to a replica, if the access rules ask for that.
  *
  * <p>A replica that lags may not know a new member yet. The peer's own claim proves nothing, since
- * every client has a certificate that names it. So the known members are asked.
+ * every client has a certificate that names it. So the known members are asked. If none of them is
+ * left, an operator can give the certificate the right to operate.
  */
 final class PeerCredentials {
   private static final CompletableFuture<Optional<ConnectionProblem>> VALID =
@@ -47,6 +48,9 @@ final class PeerCredentials {
     Optional<ConnectionProblem> problem = Optional.of(problem(peer, names, known.get(peer)));
     if (known.containsKey(peer)) {
       return CompletableFuture.completedFuture(problem);
+    }
+    if (config.access().rules().mayOperate(names)) {
+      return VALID;
     }
     CompletableFuture<Optional<ConnectionProblem>> result = new CompletableFuture<>();
     CompletableFuture<?>[] answers =
@@ -92,7 +96,7 @@ final class PeerCredentials {
     String shown = String.join(", ", names.all());
     String text =
         address == null
-            ? "%s is not a member, and its certificate (%s) is not a member's: add it with quorate admin add"
+            ? "%s is not a member, and its certificate (%s) is not a member's: add it with quorate admin add, or, if this replica has missed that change, name it in quorate.access.operate"
                 .formatted(peer, shown)
             : "the peer that claims to be %s has a certificate of %s: it must name %s or %s, unless quorate.access.peers = any"
                 .formatted(peer, shown, peer, address.host());

@@ -89,6 +89,16 @@ final class PeerDialer {
     dial();
   }
 
+  /**
+   * Dials now instead of after the pause. Only the side that normally waits does so, or two
+   * replicas that refuse each other would dial without a pause.
+   */
+  synchronized void skipPause() {
+    if (!first && retry != null && retry.cancel(false)) {
+      dial();
+    }
+  }
+
   /** Longer than the other side needs for a whole attempt. */
   private long patienceNanos() {
     return config.limits().handshakeTimeout().toNanos() + mismatchRetryNanos();
@@ -241,6 +251,7 @@ final class PeerDialer {
       inbox.meet(
           peer,
           Handshake.greeting(hello.hello()),
+          true,
           loop,
           refused -> onMet(incarnation, refused, loop));
     }

@@ -50,14 +50,23 @@ final class PeerInbox {
   /**
    * Lets the replica compare memories with a peer, which may take as long as its disk.
    *
+   * @param dialed whether this replica opened the connection
    * @param loop on which {@code then} gets to know why the two must not talk; null if they may
    */
-  void meet(NodeId from, Greeting theirs, Executor loop, Consumer<@Nullable String> then) {
+  void meet(
+      NodeId from,
+      Greeting theirs,
+      boolean dialed,
+      Executor loop,
+      Consumer<@Nullable String> then) {
     Thread.ofVirtual()
         .name("quorate-grpc-meet")
         .start(() -> {
           Listener known = listener;
-          String refused = known == null ? "the replica is closing" : known.meet(from, theirs);
+          String refused =
+              known == null
+                  ? "the replica is closing"
+                  : dialed ? known.meet(from, theirs) : known.meetCaller(from, theirs);
           loop.execute(() -> then.accept(refused));
         });
   }

@@ -140,6 +140,17 @@ final class Peers {
     }
   }
 
+  /** A caller with this name was refused: finds out soon who answers at the member's address. */
+  void refused(NodeId node) {
+    PeerDialer dialer;
+    synchronized (this) {
+      dialer = dialers.get(node);
+    }
+    if (dialer != null) {
+      dialer.skipPause();
+    }
+  }
+
   void close() {
     List<PeerDialer> ending;
     synchronized (this) {

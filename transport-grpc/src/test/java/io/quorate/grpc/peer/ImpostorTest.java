@@ -42,7 +42,10 @@ final class ImpostorTest {
   }
 
   private static PeerConfig with(PeerConfig config, TlsFiles tls, boolean namedPeers) {
-    AccessRules rules = new AccessRules(Map.of(), Map.of(), Right.NONE, namedPeers);
+    return with(config, tls, new AccessRules(Map.of(), Map.of(), Right.NONE, namedPeers));
+  }
+
+  private static PeerConfig with(PeerConfig config, TlsFiles tls, AccessRules rules) {
     return new PeerConfig(
         config.group(),
         config.self(),
@@ -108,6 +111,36 @@ final class ImpostorTest {
       a.transport.members(all);
 
       b.awaitConnected(ann);
+    }
+  }
+
+  /**
+   * The group is a, ann and b. The member a is down, and b has missed the change that added ann.
+   */
+  @Test
+  void aNewMemberThatMayOperateNeedsNoConfirmation() {
+    NodeId ann = NodeId.of("ann");
+    try (Replicas group = new Replicas()) {
+      group.bind(A, 0, node);
+      group.bind(B, 0, node);
+      List<Member> old = new ArrayList<>();
+      group.members.forEach((id, at) -> old.add(new Member(id, Part.VOTER, at.toString(), null)));
+      group.servers.get(A).close();
+      group.bind(ann, 0, client);
+      AccessRules rules = new AccessRules(Map.of(), Map.of("ann", Right.OPERATE), Right.NONE, true);
+      End b = group.end(with(group.config(B), node, rules));
+      b.transport.members(old);
+      End added = group.end(with(group.config(ann), client, true));
+      Admission later = new Admission(900, Admission.Word.MEMBER, 0);
+      added.greeting = new Greeting(Starts.NONE, false, 0, null, later);
+      b.start();
+      added.start();
+
+      Await.until(
+          "b has decided",
+          () -> added.transport.connected(B) || added.transport.peerProblems().containsKey(B));
+
+      assertThat(added.transport.peerProblems()).doesNotContainKey(B);
     }
   }
 
