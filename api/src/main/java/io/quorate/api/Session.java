@@ -61,7 +61,8 @@ public interface Session extends AutoCloseable {
 
   /**
    * As {@link #submit(byte[])}, for a command whose outcome must be known even if this process
-   * dies: another one has it from {@link ReplicatedLog#repeat}.
+   * dies: another one has it from {@link ReplicatedLog#repeat}. Whoever holds the ticket can have
+   * the command applied, so it never ends as {@code NOT_APPLIED} once {@code keep} was called.
    *
    * @param keep is given a ticket before the command leaves, and stores it where it survives;
    *     called by this thread. Later commands of the session wait for it. If it throws, the command

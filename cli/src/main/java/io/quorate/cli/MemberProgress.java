@@ -119,6 +119,12 @@ final class MemberProgress {
               + state
               + ". It goes on by itself once it can; see quorate admin members");
     }
+    if (unclear) {
+      throw CommandFailure.failed(
+          "no leader confirmed the request within "
+              + Words.time(timeout)
+              + ", so the change may still happen; see quorate admin members");
+    }
     GroupPicture leads = GroupPicture.of(client, timeout);
     throw CommandFailure.failed(
         leads.leader()

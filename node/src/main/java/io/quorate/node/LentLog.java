@@ -8,6 +8,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.Closed;
+import io.quorate.api.error.Indeterminate;
 import io.quorate.api.watch.Watch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +68,12 @@ record LentLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
 
   @Override
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
-    return forward(log -> log.repeat(ticket));
+    try {
+      return target.get().repeat(ticket);
+    } catch (Closed e) { // NOT_APPLIED would be wrong: the first submission may have been applied
+      return CompletableFuture.failedFuture(
+          new Indeterminate("whether the command was applied is not known: " + e.getMessage()));
+    }
   }
 
   @Override

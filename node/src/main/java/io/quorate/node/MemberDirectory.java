@@ -44,6 +44,7 @@ final class MemberDirectory implements GatewayDirectory {
   private final SortedMap<NodeId, Endpoint> addresses = new TreeMap<>(); // guarded by this
   private final AtomicLong lookedNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - ANSWER_MAX.toNanos());
+  private volatile long askedSelfNanos = System.nanoTime() - ANSWER_MAX.toNanos();
   private SortedMap<NodeId, Endpoint> told = new TreeMap<>(); // guarded by this
   private boolean closed; // guarded by this
 
@@ -128,16 +129,35 @@ final class MemberDirectory implements GatewayDirectory {
       return;
     }
     for (RemoteReplica remote : remotes.values()) {
-      CompletableFuture<Void> unused =
-          new AdminCalls(remote.gateway())
-              .ask(Gateway.Subject.MEMBERS, new byte[0])
-              .handle((view, failure) -> {
-                if (view != null) {
-                  meet(GroupView.decode(view).configuration().members());
-                }
-                return null;
-              });
+      askForMembers(remote.gateway());
     }
+  }
+
+  /** A client inside a replica can ask that replica at any time, so it needs no timer. */
+  @Override
+  public long followMembers() {
+    long now = System.nanoTime();
+    if (self == null) {
+      lookAround();
+      return Math.max(1, lookedNanos.get() + ANSWER_MAX.toNanos() - now);
+    }
+    if (now - askedSelfNanos >= ANSWER_MAX.toNanos()) {
+      askedSelfNanos = now;
+      askForMembers(gateway(self));
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private void askForMembers(Gateway replica) {
+    CompletableFuture<Void> unused =
+        new AdminCalls(replica)
+            .ask(Gateway.Subject.MEMBERS, new byte[0])
+            .handle((view, failure) -> {
+              if (view != null) {
+                meet(GroupView.decode(view).configuration().members());
+              }
+              return null;
+            });
   }
 
   /** Who joined has its address in the log; founders are known from the configuration. */

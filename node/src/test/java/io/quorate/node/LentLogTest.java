@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.SessionOptions;
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.Indeterminate;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -15,10 +17,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LentLogTest {
+  @Test
+  void aTicketIsIndeterminateWhileTheReplicaIsNotRunning() {
+    LentLog log =
+        new LentLog(() -> {
+          throw new Closed("replica n1 is not running");
+        });
+    assertThat(log.repeat(new byte[0]).exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
   private static final Map<Class<?>, Object> ARGUMENTS =
       Map.ofEntries(
           Map.entry(SessionOptions.class, SessionOptions.DEFAULT),

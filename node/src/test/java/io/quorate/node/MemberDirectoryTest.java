@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
@@ -34,8 +38,15 @@ class MemberDirectoryTest {
   private static final Endpoint OLD = Endpoint.parse("10.0.0.3:7101");
   private static final Endpoint NEW = Endpoint.parse("10.0.0.9:7101");
 
-  /** A way to one address; nothing is sent on it. */
+  /** A way to one address. Its replica reports that n3 has joined, and answers nothing else. */
   private record Way(Endpoint address) implements Gateway {
+    @Override
+    public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
+      List<Member> members =
+          List.of(new Member(N1, Part.VOTER, ""), new Member(N3, Part.VOTER, NEW.toString()));
+      sink.done(tag, 0, 0, new GroupView(1, new Configuration(members, 0)).encode());
+    }
+
     @Override
     public void submit(
         CommandKind kind,
@@ -63,6 +74,7 @@ class MemberDirectoryTest {
     private final SortedMap<Endpoint, Endpoint> thirdAsKnownAt = new TreeMap<>();
     private final SortedMap<Endpoint, NodeId> listening = new TreeMap<>();
     private final List<Endpoint> closed = new ArrayList<>();
+    private final CompletableFuture<Endpoint> firstConnected = new CompletableFuture<>();
 
     @Override
     public ReplicaEnd open(Place place) {
@@ -71,6 +83,7 @@ class MemberDirectoryTest {
 
     @Override
     public RemoteReplica connect(@Nullable GroupId group, Endpoint address) {
+      firstConnected.complete(address);
       return new RemoteReplica() {
         @Override
         public CompletableFuture<Introduction> introduction(long timeoutNanos) {
@@ -169,6 +182,22 @@ class MemberDirectoryTest {
     directory.unreachable(N3);
 
     assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
+  }
+
+  @Test
+  void aRemoteClientAsksForATimerToFollowMembers() {
+    assertThat(directory().followMembers()).isBetween(1L, Duration.ofSeconds(2).toNanos());
+  }
+
+  @Test
+  void aClientInsideAReplicaLearnsMembersFromItWithoutATimer() {
+    members.put(N1, OLD);
+    MemberDirectory directory = new MemberDirectory(GROUP, members, replicas, N1, new Way(OLD));
+
+    assertThat(directory.followMembers()).isEqualTo(Long.MAX_VALUE);
+
+    assertThat(replicas.firstConnected).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(NEW);
+    assertThat(directory.addresses()).containsEntry(N3, NEW);
   }
 
   @Test

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * nodes 3
  * clients 2
  * errands yes        # some commands set timers and emit effects
+ * advanced yes       # tickets, watches, submitAs; settings may differ between replicas
  * at 2s isolate leader for 3s
  * at 4s crash n2 for 500ms
  * when n3 leads crash n3 for 500ms
@@ -45,6 +46,7 @@ public final class SimScript {
   private int nodes;
   private int clients;
   private boolean errands;
+  private boolean advanced;
 
   private SimScript(OptionalLong seed, OptionalLong time) {
     this.seed = seed;
@@ -102,12 +104,8 @@ public final class SimScript {
       }
       case "nodes" -> nodes = number("nodes", value, NODES_MAX);
       case "clients" -> clients = number("clients", value, CLIENTS_MAX);
-      case "errands" -> {
-        if (!value.equals("yes") && !value.equals("no")) {
-          throw new IllegalArgumentException("errands is yes or no, was \"" + value + '"');
-        }
-        errands = value.equals("yes");
-      }
+      case "errands" -> errands = isYes("errands", value);
+      case "advanced" -> advanced = isYes("advanced", value);
       case "at", "when" -> {
         faults.add(Fault.parse(line));
         faultLines.add(number);
@@ -116,8 +114,16 @@ public final class SimScript {
           throw new IllegalArgumentException(
               "\""
                   + words[0]
-                  + "\" is none of seed, time, base, network, nodes, clients, errands, at, when");
+                  + "\" is none of seed, time, base, network, nodes, clients, errands, advanced,"
+                  + " at, when");
     }
+  }
+
+  private static boolean isYes(String name, String value) {
+    if (!value.equals("yes") && !value.equals("no")) {
+      throw new IllegalArgumentException(name + " is yes or no, was \"" + value + '"');
+    }
+    return value.equals("yes");
   }
 
   private static long seedOf(String value) {
@@ -174,7 +180,7 @@ public final class SimScript {
       plan = plan.withWorkload(plan.workload().withClients(clients));
     }
     // Also with a seed that draws them: scenarios of before there were any go on as they did.
-    plan = plan.withWorkload(plan.workload().withErrands(errands));
+    plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
     checkPlaces(plan);
     return (calmNetwork ? plan.withCalmNetwork() : plan).withFaults(faults);
   }
@@ -262,6 +268,9 @@ public final class SimScript {
     text.append("clients ").append(plan.workload().clients()).append('\n');
     if (plan.workload().errands()) {
       text.append("errands yes\n");
+    }
+    if (plan.workload().advanced()) {
+      text.append("advanced yes\n");
     }
     for (Fault fault : plan.faults()) {
       text.append(fault).append('\n');

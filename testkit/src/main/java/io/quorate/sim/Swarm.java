@@ -102,6 +102,7 @@ final class Swarm {
     boolean errands = root.child("errands").chance(0.7);
     WorkloadOptions drawn =
         workload(root.child("workload")).withNeighbours(neighbours).withErrands(errands);
+    drawn = drawn.withAdvanced(root.child("advanced").chance(0.5));
     WorkloadOptions workload = slow ? patient(drawn, cluster.store()) : drawn;
     List<Fault> schedule = new ArrayList<>();
     for (String family : families(ground)) {

@@ -71,7 +71,7 @@ class TransferTest {
     for (int i = 0; i < 8; i++) {
       leader.tick().acknowledge(N3, 2);
     }
-    assertThat(leader.out().admins).containsEntry(request, "NOT_READY");
+    assertThat(leader.out().admins).containsEntry(request, "INDETERMINATE");
     assertThat(leader.saturated()).isFalse();
     leader.propose("goes on");
     assertThat(leader.status().lastSlot()).isEqualTo(3);

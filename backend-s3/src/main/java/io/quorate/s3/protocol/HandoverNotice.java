@@ -46,7 +46,7 @@ final class HandoverNotice {
     if (now.monotonicNanos() >= last.untilNanos) {
       end(
           Refusal.of(
-              RefusalCode.NOT_READY,
+              RefusalCode.INDETERMINATE,
               "the epoch is sealed, but " + last.handover.successor() + " has not taken over yet"),
           out);
       return;

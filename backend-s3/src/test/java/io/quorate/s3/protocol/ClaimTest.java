@@ -373,7 +373,7 @@ class ClaimTest {
     bench.running.remove(B);
     a.admin(10, B);
     bench.run(Duration.ofSeconds(4));
-    assertThat(a.out.admins).containsEntry(10L, RefusalCode.NOT_READY.name());
+    assertThat(a.out.admins).containsEntry(10L, RefusalCode.INDETERMINATE.name());
     bench.run(Duration.ofSeconds(5));
     assertThat(bench.root().epoch()).isEqualTo(2);
     assertThat(a.leads() || member(C).leads()).isTrue();

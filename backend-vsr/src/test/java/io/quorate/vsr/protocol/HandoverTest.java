@@ -86,7 +86,7 @@ final class HandoverTest {
     for (int i = 0; i < 7; i++) {
       n1.run(50).acknowledge(N3, 1);
     }
-    assertThat(n1.out().admins).containsEntry(request, "NOT_READY");
+    assertThat(n1.out().admins).containsEntry(request, "INDETERMINATE");
     assertThat(n1.saturated()).isFalse();
     n1.forget().run(50).submit("goes on");
     assertThat(n1.status().lastSlot()).isEqualTo(2);

@@ -2,6 +2,8 @@
 
 package io.quorate.browser.parts;
 
+import java.util.concurrent.TimeUnit;
+
 /** Permits that nobody can wait for. */
 public class Semaphore {
   private int permits;
@@ -24,6 +26,18 @@ public class Semaphore {
   /** Takes one if there is one. */
   public boolean tryAcquire() {
     return permits > 0 && permits-- > 0;
+  }
+
+  /** Takes one if there is one; no other thread could release one during the timeout. */
+  public boolean tryAcquire(long timeout, TimeUnit unit) {
+    return tryAcquire();
+  }
+
+  /** Takes all permits and returns their number. */
+  public int drainPermits() {
+    int drained = permits;
+    permits = 0;
+    return drained;
   }
 
   /** Takes one, which must be there. */

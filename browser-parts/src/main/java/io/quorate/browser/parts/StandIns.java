@@ -42,6 +42,7 @@ public final class StandIns implements SubstitutionPolicy {
           Map.entry(
               "java.util.concurrent.atomic",
               Set.of("AtomicLongArray", "AtomicReferenceArray", "LongAdder")),
+          Map.entry("java.util.concurrent.locks", Set.of("ReentrantLock")),
           Map.entry("java.util.random", Set.of("RandomGenerator")),
           Map.entry("java.util.zip", Set.of("CRC32C")),
           Map.entry("org.slf4j", Set.of("LoggerFactory")));

@@ -128,12 +128,13 @@ public final class Handover {
     if (late == null || now.monotonicNanos() < untilNanos) {
       return false;
     }
+    // A target that was told to take over may still do so.
+    RefusalCode code = told ? RefusalCode.INDETERMINATE : RefusalCode.NOT_READY;
     target = null;
     told = false;
     out.trace(new Trace.Noted(rule, late + " did not take over in time"));
     if (requestId >= 0) {
-      out.adminDone(
-          requestId, Refusal.of(RefusalCode.NOT_READY, late + " did not take over in time"));
+      out.adminDone(requestId, Refusal.of(code, late + " did not take over in time"));
     }
     return requestId == UNASKED;
   }

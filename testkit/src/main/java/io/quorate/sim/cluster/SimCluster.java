@@ -40,6 +40,7 @@ public final class SimCluster {
   private final SimNetwork network;
   private final @Nullable SimBucket bucket;
   private final Oracle oracle;
+  private final UnevenSettings settings = new UnevenSettings();
   private final List<NodeId> members = new ArrayList<>();
   private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
   private final TreeSet<NodeId> expendable = new TreeSet<>();
@@ -115,6 +116,11 @@ public final class SimCluster {
   /** What it was made of. */
   public ClusterOptions options() {
     return options;
+  }
+
+  /** Returns the settings that differ between replicas. */
+  public UnevenSettings settings() {
+    return settings;
   }
 
   /** The links. */

@@ -106,18 +106,24 @@ final class SimConnections implements GatewayDirectory {
       byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
       go(
           64L + payloadBytes,
-          (door, serverSink, serverTag) ->
-              door.submit(
-                  openedIn,
-                  kind,
-                  session,
-                  sequence,
-                  acknowledgedBelow,
-                  copy,
-                  0,
-                  copy.length,
-                  serverSink,
-                  serverTag),
+          (door, serverSink, serverTag) -> {
+            Refusal denied = cluster.settings().refusalOfWrite(client, node.id());
+            if (denied != null) {
+              serverSink.refused(serverTag, denied);
+              return;
+            }
+            door.submit(
+                openedIn,
+                kind,
+                session,
+                sequence,
+                acknowledgedBelow,
+                copy,
+                0,
+                copy.length,
+                serverSink,
+                serverTag);
+          },
           sink,
           tag);
     }

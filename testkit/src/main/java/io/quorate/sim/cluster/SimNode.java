@@ -224,7 +224,7 @@ public final class SimNode implements VirtualHost.Machine {
             ownTransport,
             clock,
             ownHost,
-            cluster.options().limits(),
+            cluster.settings().limitsOf(id, cluster.options().limits()),
             cluster.options().sessionLimits(),
             new ConsensusMetrics(),
             new HaltWatch(this, world, cluster.oracle()),

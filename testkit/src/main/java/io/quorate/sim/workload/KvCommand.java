@@ -8,15 +8,16 @@ import io.quorate.core.log.Bytes;
  * A command for {@link SimKv}.
  *
  * @param id of the operation, unique in the run, the same in every retry; names its client, too
- * @param once whether it was submitted in a session, so that it must take effect at most once
+ * @param once whether it must take effect at most once: it has a session or an epoch
  * @param a value to put, value expected by a compare-and-set, or amount to add
- * @param b value to set by a compare-and-set
+ * @param b value to set by a compare-and-set; for a put, the only epoch in which it may be applied,
+ *     or 0 for any
  * @param padding bytes of ballast, for sizes
  * @param errand what it has done beside
  */
 record KvCommand(
     Op op, long id, boolean once, int key, long a, long b, int padding, Errand errand) {
-  private static final int HEAD_BYTES = 40;
+  static final int HEAD_BYTES = 40;
 
   /** One that changes a value, and has nothing else done. */
   KvCommand(Op op, long id, boolean once, int key, long a, long b, int padding) {

@@ -4,6 +4,8 @@ package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
+import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.sim.check.Call;
 import io.quorate.sim.check.Effect;
@@ -51,6 +53,11 @@ public final class Ledger implements SimKv.Watcher {
   private final List<Operation> operations = new ArrayList<>();
   private final Map<Long, Applied> effects = new HashMap<>();
   private final Map<Long, Long> indexOfOnce = new HashMap<>();
+
+  /** The first index of each command that may be applied more than once. */
+  private final Map<Long, Long> firstIndexOfPlain = new HashMap<>();
+
+  private final PublishedEvents events = new PublishedEvents();
   private final Map<Integer, TreeMap<Long, Long>> valuesByKey = new TreeMap<>();
   private final List<Known> known = new ArrayList<>();
   private long knownIndex;
@@ -69,6 +76,10 @@ public final class Ledger implements SimKv.Watcher {
   /** All operations in the order of their calls. */
   List<Operation> operations() {
     return operations;
+  }
+
+  PublishedEvents events() {
+    return events;
   }
 
   /** Number of operations called so far. */
@@ -114,6 +125,16 @@ public final class Ledger implements SimKv.Watcher {
     world.tell(TraceKind.CALL, operation.client, null, operation.asked(), operation.id);
   }
 
+  /** Records how the future of a command ended. */
+  void ended(Operation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
+    if (receipt != null) {
+      done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
+    } else {
+      ConsensusException why = SimClient.unwrap(failure);
+      refused(operation, why.outcome(), why.getClass().getSimpleName());
+    }
+  }
+
   /** A client was told that its command took effect. */
   void done(Operation operation, long index, KvAnswer answer) {
     operation.verdict = Operation.Verdict.DONE;
@@ -153,6 +174,9 @@ public final class Ledger implements SimKv.Watcher {
     }
     world.coverage().hit("operation." + operation.verdict + " " + why);
     world.tell(TraceKind.REPLY, operation.client, null, operation + " " + why, outcome.ordinal());
+    if (operation.command != null) {
+      checkOutcome(operation);
+    }
   }
 
   private static String kindOf(@Nullable ReadConsistency consistency) {
@@ -216,17 +240,28 @@ public final class Ledger implements SimKv.Watcher {
       return;
     }
     applied++;
+    events.onApplied(index, command);
     if (command.once()) {
       Long other = indexOfOnce.putIfAbsent(command.id(), index);
       if (other != null) {
         world.fail("operation " + command.id() + " took effect at " + other + " and " + index);
       }
+    } else {
+      firstIndexOfPlain.putIfAbsent(command.id(), index);
     }
     boolean changes = command.op() == Op.PUT || command.op() == Op.ADD;
     if (command.op() == Op.CAS && answer.ok()) {
       value(command.key(), index, command.b());
     } else if (changes) {
       value(command.key(), index, command.op() == Op.PUT ? command.a() : answer.value());
+    }
+  }
+
+  @Override
+  public void onEpoch(long index, KvCommand command, long epoch) {
+    if (command.op() == Op.PUT && command.b() != 0 && command.b() != epoch) {
+      world.fail(
+          "the command at index " + index + " is for epoch " + command.b() + ", not " + epoch);
     }
   }
 
@@ -289,31 +324,37 @@ public final class Ledger implements SimKv.Watcher {
     return undecided;
   }
 
+  /** Checks the reported outcome of a command against the log: when reported, and at the end. */
+  private void checkOutcome(Operation operation) {
+    Long index = indexOfOnce.getOrDefault(operation.id, firstIndexOfPlain.get(operation.id));
+    switch (operation.verdict) {
+      case REFUSED -> {
+        if (index != null) {
+          world.fail(operation + " was refused for sure, but took effect at index " + index);
+        }
+      }
+      case DONE_WITHOUT_RESULT -> {
+        if (index == null) {
+          world.fail(operation + " was said to have taken effect, but did not");
+        }
+      }
+      case DONE -> {
+        if (index == null) {
+          world.fail(operation + " was acknowledged and is lost");
+        }
+      }
+      case OPEN, UNKNOWN -> {}
+    }
+  }
+
   private void checkEffects() {
     Map<Long, Operation> lastOrdered = new TreeMap<>();
     for (Operation operation : operations) {
-      if (operation.command == null || !operation.command.once()) {
+      if (operation.command == null) {
         continue;
       }
+      checkOutcome(operation);
       Long index = indexOfOnce.get(operation.id);
-      switch (operation.verdict) {
-        case REFUSED -> {
-          if (index != null) {
-            world.fail(operation + " was refused for sure, but took effect at index " + index);
-          }
-        }
-        case DONE_WITHOUT_RESULT -> {
-          if (index == null) {
-            world.fail(operation + " was said to have taken effect, but did not");
-          }
-        }
-        case DONE -> {
-          if (index == null) {
-            world.fail(operation + " was acknowledged and is lost");
-          }
-        }
-        case OPEN, UNKNOWN -> {}
-      }
       if (operation.ordered && index != null) {
         Operation before = lastOrdered.put(operation.session, operation);
         Long indexBefore = before == null ? null : indexOfOnce.get(before.id);

@@ -43,6 +43,9 @@ final class Operation {
   /** Id in the history; negative if it takes no part in it. */
   int historyId = -1;
 
+  /** Whether it repeats the ticket of another operation, and so has the same id and effect. */
+  boolean repetition;
+
   Verdict verdict = Verdict.OPEN;
   long endedNanos;
   long index;
@@ -71,6 +74,13 @@ final class Operation {
     this.knownIndex = knownIndex;
   }
 
+  /** Returns the operation of a client that repeats this one's ticket. */
+  Operation repeatedBy(String other, long nanos) {
+    Operation again = new Operation(other, id, command, null, key, 0, false, 0, nanos, knownIndex);
+    again.repetition = true;
+    return again;
+  }
+
   void refused(Outcome outcome, long nanos) {
     endedNanos = nanos;
     verdict =
@@ -88,7 +98,7 @@ final class Operation {
     if (written == null) {
       return Call.of("get", name);
     }
-    if (!written.once()) {
+    if (!written.once() || repetition) {
       return null;
     }
     return switch (written.op()) {

@@ -16,6 +16,7 @@ import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,11 @@ final class SimClient {
   /** Share of commands that have something done beside their change of a value. */
   private static final double ERRANDS_RATE = 0.15;
 
+  /** Shares of commands that get a ticket, or are submitted under an epoch, if there are any. */
+  private static final double TICKET_RATE = 0.15;
+
+  private static final double EPOCH_RATE = 0.1;
+
   private final World world;
   private final String name;
   private final int number;
@@ -35,6 +41,8 @@ final class SimClient {
   private final SimRandom random;
   private final @Nullable Errands errands;
   private final SimRandom errandsDrawn;
+  private final @Nullable Standby standby;
+  private final SimRandom callsDrawn;
   private @Nullable Session session;
   private boolean opening;
 
@@ -46,6 +54,7 @@ final class SimClient {
   private long ordinal;
   private int inFlight;
   private long lastIndex;
+  private long lastEpoch;
   private long lastSeen;
   private boolean stopped;
   private boolean proving;
@@ -57,7 +66,8 @@ final class SimClient {
       ReplicatedLog log,
       Ledger ledger,
       WorkloadOptions options,
-      @Nullable Errands errands) {
+      @Nullable Errands errands,
+      @Nullable Standby standby) {
     this.world = world;
     this.name = "c" + number;
     this.number = number;
@@ -67,6 +77,8 @@ final class SimClient {
     this.random = world.random("workload/" + name);
     this.errands = errands;
     this.errandsDrawn = world.random("errands/" + name);
+    this.standby = standby;
+    this.callsDrawn = world.random("advanced/" + name);
   }
 
   void start() {
@@ -112,6 +124,8 @@ final class SimClient {
         read();
       } else if (!proof && random.chance(options.plainRate())) {
         plain();
+      } else if (!proof && options.advanced() && lastEpoch > 0 && callsDrawn.chance(EPOCH_RATE)) {
+        underEpoch();
       } else {
         write(session, proof);
       }
@@ -202,8 +216,12 @@ final class SimClient {
             ledger.knownIndex());
     ledger.call(operation);
     inFlight++;
-    in.submit(command.encode())
-        .whenComplete((receipt, failure) -> onWritten(operation, in, receipt, failure));
+    Standby keeper = standby;
+    CompletableFuture<Receipt> answer =
+        keeper != null && !proof && callsDrawn.chance(TICKET_RATE)
+            ? in.submitRepeatable(command.encode(), ticket -> keeper.keep(operation, ticket))
+            : in.submit(command.encode());
+    answer.whenComplete((receipt, failure) -> onWritten(operation, in, receipt, failure));
   }
 
   private void onWritten(
@@ -213,6 +231,7 @@ final class SimClient {
       KvAnswer answer = KvAnswer.decode(receipt.result());
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
+      lastEpoch = receipt.epoch();
       ledger.done(operation, receipt.index(), answer);
       proved |= proving;
       if (in.equals(session)) {
@@ -254,20 +273,41 @@ final class SimClient {
     long id = nextId();
     KvCommand command =
         new KvCommand(KvCommand.Op.PUT, id, false, 1_000 + random.below(options.keys()), id, 0, 0);
+    withoutSession(command, log::submitIdempotent);
+  }
+
+  /** Submits under the epoch of the last receipt, which may have ended since. */
+  private void underEpoch() {
+    world.coverage().hit("submitted.under an epoch");
+    long id = nextId();
+    long epoch = lastEpoch;
+    int key = callsDrawn.below(options.keys());
+    withoutSession(
+        new KvCommand(KvCommand.Op.PUT, id, true, key, id, epoch, 0),
+        bytes -> log.submitAs(epoch, bytes));
+  }
+
+  private void withoutSession(
+      KvCommand command, Function<byte[], CompletableFuture<Receipt>> submit) {
     Operation operation =
         new Operation(
-            name, id, command, null, command.key(), 0, false, 0, world.now(), ledger.knownIndex());
+            name,
+            command.id(),
+            command,
+            null,
+            command.key(),
+            0,
+            false,
+            0,
+            world.now(),
+            ledger.knownIndex());
     ledger.call(operation);
     inFlight++;
-    log.submitIdempotent(command.encode())
+    submit
+        .apply(command.encode())
         .whenComplete((receipt, failure) -> {
           inFlight--;
-          if (receipt != null) {
-            ledger.done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
-          } else {
-            ConsensusException why = unwrap(failure);
-            ledger.refused(operation, why.outcome(), why.getClass().getSimpleName());
-          }
+          ledger.ended(operation, receipt, failure);
         });
   }
 
@@ -318,7 +358,7 @@ final class SimClient {
     return ReadConsistency.LEASE;
   }
 
-  private ConsensusException unwrap(@Nullable Throwable failure) {
+  static ConsensusException unwrap(@Nullable Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();

@@ -31,6 +31,9 @@ public final class SimKv implements StateMachine {
     void onApplied(
         NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
 
+    /** Reports the epoch in which a command was applied. */
+    default void onEpoch(long index, KvCommand command, long epoch) {}
+
     /** The state was replaced by that of a snapshot. */
     void onRestored(NodeId node, long index, long digest);
 
@@ -112,6 +115,10 @@ public final class SimKv implements StateMachine {
     if (!decoded.errand().equals(Errand.NONE)) {
       run(decoded, context);
     }
+    for (int ordinal = 0; ordinal < PublishedEvents.countOf(decoded); ordinal++) {
+      context.publish(PublishedEvents.payloadOf(decoded, ordinal));
+    }
+    watcher.onEpoch(lastIndex, decoded, context.epoch());
     KvAnswer answer = new KvAnswer(ok, value, lastIndex);
     watcher.onApplied(node, lastIndex, decoded, answer, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {

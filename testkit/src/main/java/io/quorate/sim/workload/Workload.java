@@ -30,6 +30,9 @@ public final class Workload implements Work {
   private @Nullable Ledger ledger;
   private @Nullable Neighbours neighbours;
   private @Nullable Errands errands;
+  private @Nullable Standby standby;
+  private @Nullable WatchClient watcher;
+  private @Nullable Reconfigurations reconfigurations;
   private @Nullable KvClient scriptClient;
   private final boolean audit;
   private boolean stopped;
@@ -67,9 +70,14 @@ public final class Workload implements Work {
     }
     Errands asked = options.errands() ? new Errands(world, to) : null;
     errands = asked;
+    if (options.advanced()) {
+      standby = new Standby(world, to, own);
+      watcher = new WatchClient(world, to.client("watcher", options.client()), own.events());
+      reconfigurations = new Reconfigurations(world, to, options);
+    }
     for (int i = 1; i <= options.clients(); i++) {
       LogClient client = to.client("c" + i, options.client());
-      clients.add(new SimClient(world, i, client, own, options, asked));
+      clients.add(new SimClient(world, i, client, own, options, asked, standby));
     }
   }
 
@@ -78,6 +86,12 @@ public final class Workload implements Work {
     clients.forEach(SimClient::start);
     if (neighbours != null) {
       neighbours.start();
+    }
+    if (watcher != null) {
+      watcher.start();
+    }
+    if (reconfigurations != null) {
+      reconfigurations.start();
     }
     if (options.adminMeanNanos() > 0) {
       operate();
@@ -90,6 +104,15 @@ public final class Workload implements Work {
     clients.forEach(SimClient::stop);
     if (neighbours != null) {
       neighbours.stop();
+    }
+    if (standby != null) {
+      standby.stop();
+    }
+    if (watcher != null) {
+      watcher.stop();
+    }
+    if (reconfigurations != null) {
+      reconfigurations.stop();
     }
   }
 
@@ -106,7 +129,8 @@ public final class Workload implements Work {
   @Override
   public int inFlight() {
     int beside = neighbours == null ? 0 : neighbours.inFlight();
-    return beside + clients.stream().mapToInt(SimClient::inFlight).sum();
+    int repeated = standby == null ? 0 : standby.inFlight();
+    return beside + repeated + clients.stream().mapToInt(SimClient::inFlight).sum();
   }
 
   @Override
@@ -146,7 +170,8 @@ public final class Workload implements Work {
 
   @Override
   public @Nullable String waiting() {
-    return errands == null ? null : errands.waiting();
+    String errand = errands == null ? null : errands.waiting();
+    return errand != null || watcher == null ? errand : watcher.waiting();
   }
 
   @Override
@@ -234,6 +259,11 @@ public final class Workload implements Work {
         long digest,
         boolean repeated) {
       ledger().onApplied(node, index, command, answer, digest, repeated);
+    }
+
+    @Override
+    public void onEpoch(long index, KvCommand command, long epoch) {
+      ledger().onEpoch(index, command, epoch);
     }
 
     @Override

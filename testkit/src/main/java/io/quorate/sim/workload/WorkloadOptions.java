@@ -24,6 +24,8 @@ import java.time.Duration;
  * @param neighbours whether each replica has a client beside it that asks no other, and does so
  *     whenever the leader changes
  * @param errands whether some commands set and cancel timers, and emit effects
+ * @param advanced whether clients also use tickets, watches and {@code submitAs}, and limits and
+ *     access rules may differ between replicas
  */
 public record WorkloadOptions(
     int clients,
@@ -40,7 +42,44 @@ public record WorkloadOptions(
     long adminMeanNanos,
     ClientOptions client,
     boolean neighbours,
-    boolean errands) {
+    boolean errands,
+    boolean advanced) {
+
+  /** Creates options that are not {@link #advanced}. */
+  public WorkloadOptions(
+      int clients,
+      long thinkMeanNanos,
+      int inFlightMax,
+      int keys,
+      double readRate,
+      boolean leaseReads,
+      double orderedRate,
+      double plainRate,
+      int paddingMax,
+      Duration sessionExpiry,
+      double sessionEndRate,
+      long adminMeanNanos,
+      ClientOptions client,
+      boolean neighbours,
+      boolean errands) {
+    this(
+        clients,
+        thinkMeanNanos,
+        inFlightMax,
+        keys,
+        readRate,
+        leaseReads,
+        orderedRate,
+        plainRate,
+        paddingMax,
+        sessionExpiry,
+        sessionEndRate,
+        adminMeanNanos,
+        client,
+        neighbours,
+        errands,
+        false);
+  }
 
   /** Without neighbours and errands. */
   public WorkloadOptions(
@@ -99,26 +138,31 @@ public record WorkloadOptions(
 
   /** The same with another number of clients. */
   public WorkloadOptions withClients(int number) {
-    return with(number, client, neighbours, errands);
+    return with(number, client, neighbours, errands, advanced);
   }
 
   /** The same with clients that wait and retry otherwise. */
   public WorkloadOptions withClient(ClientOptions other) {
-    return with(clients, other, neighbours, errands);
+    return with(clients, other, neighbours, errands, advanced);
   }
 
   /** The same with or without neighbours. */
   public WorkloadOptions withNeighbours(boolean some) {
-    return with(clients, client, some, errands);
+    return with(clients, client, some, errands, advanced);
   }
 
   /** The same with or without errands. */
   public WorkloadOptions withErrands(boolean some) {
-    return with(clients, client, neighbours, some);
+    return with(clients, client, neighbours, some, advanced);
+  }
+
+  /** Returns a copy with {@link #advanced} set. */
+  public WorkloadOptions withAdvanced(boolean on) {
+    return with(clients, client, neighbours, errands, on);
   }
 
   private WorkloadOptions with(
-      int number, ClientOptions patience, boolean beside, boolean timersAndEffects) {
+      int number, ClientOptions patience, boolean beside, boolean timersAndEffects, boolean more) {
     return new WorkloadOptions(
         number,
         thinkMeanNanos,
@@ -134,6 +178,7 @@ public record WorkloadOptions(
         adminMeanNanos,
         patience,
         beside,
-        timersAndEffects);
+        timersAndEffects,
+        more);
   }
 }

@@ -1,0 +1,112 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.error.EventsGone;
+import io.quorate.api.watch.Event;
+import io.quorate.api.watch.Watch;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the state machine, and checks that it gets exactly the events of the log, in order. It
+ * polls, because nothing may block in the simulator.
+ */
+final class WatchClient {
+  private static final long POLL_MEAN_NANOS = 50_000_000;
+
+  /**
+   * Chance that it resumes with a new watch after an event. It never does so without progress: a
+   * new watch starts its search for a useful replica from the beginning.
+   */
+  private static final double REOPEN_RATE = 0.01;
+
+  private final World world;
+  private final ReplicatedLog log;
+  private final PublishedEvents events;
+  private final SimRandom random;
+  private Watch watch;
+
+  // The position of the first event that it has not seen.
+  private long index = 1;
+  private int ordinal;
+
+  /** The last index whose events it must see before the run ends. */
+  private long targetIndex = Long.MAX_VALUE;
+
+  WatchClient(World world, ReplicatedLog log, PublishedEvents events) {
+    this.world = world;
+    this.log = log;
+    this.events = events;
+    this.random = world.random("watch");
+    this.watch = log.watch(index);
+  }
+
+  void start() {
+    world.after(1_000 + random.exponential(POLL_MEAN_NANOS), this::poll);
+  }
+
+  /** Makes it stop once it has seen the events that are published by now. */
+  void stop() {
+    targetIndex = events.lastIndex();
+  }
+
+  /** Describes the event that it still has to see, or returns null if there is none. */
+  @Nullable String waiting() {
+    Event next = events.firstFrom(index, ordinal);
+    return next == null || next.index() > targetIndex
+        ? null
+        : "the watch never gets event " + next.index() + "." + next.ordinal();
+  }
+
+  private void poll() {
+    try {
+      for (Event event = take(); event != null && world.failure() == null; event = take()) {
+        check(event);
+      }
+    } catch (EventsGone gone) {
+      world.coverage().hit("watch.gone");
+      if (gone.firstIndex() <= index) {
+        world.fail("the watch lost the events from " + index + ", but " + gone.getMessage());
+      }
+      index = gone.firstIndex();
+      ordinal = 0;
+      reopen();
+    }
+    if (targetIndex != Long.MAX_VALUE && waiting() == null) {
+      watch.close();
+      return;
+    }
+    start();
+  }
+
+  private @Nullable Event take() {
+    try {
+      return watch.next(Duration.ZERO);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the simulation was interrupted", e);
+    }
+  }
+
+  private void check(Event event) {
+    world.coverage().hit("watch.event");
+    String mismatch = events.mismatch(index, ordinal, event);
+    if (mismatch != null) {
+      world.fail("the watch " + mismatch);
+    }
+    index = event.index();
+    ordinal = event.ordinal() + 1;
+    if (random.chance(REOPEN_RATE)) {
+      reopen();
+    }
+  }
+
+  private void reopen() {
+    watch.close();
+    watch = log.watch(index, ordinal);
+  }
+}
