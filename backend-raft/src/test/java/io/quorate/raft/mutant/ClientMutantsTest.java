@@ -1,0 +1,32 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.mutant;
+
+import io.quorate.sim.mutant.ClientMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantCase.Worlds;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+
+/** Random seeds detect wrong outcomes and wrong events. The client is the same on all backends. */
+@Tag("full")
+final class ClientMutantsTest implements MutantSuite {
+  private static final String APPLIED = "was refused for sure, but took effect";
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        swarm(ClientMutants.sessionIgnoresOpenAttempt(), 4, APPLIED),
+        swarm(ClientMutants.oneShotIgnoresOpenAttempt(), 19, APPLIED),
+        swarm(ClientMutants.ticketIgnored(), 3, APPLIED),
+        swarm(ClientMutants.skippedIsApplied(), 172, "was said to have taken effect"),
+        swarm(ClientMutants.epochCommandRetried(), 4, ""),
+        swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"));
+  }
+
+  private static MutantCase swarm(SourceMutant mutant, long firstSeed, String found) {
+    return new MutantCase(mutant, new Worlds(Grounds.Swarm.class, firstSeed, 1_000), found);
+  }
+}
