@@ -24,14 +24,20 @@ import java.util.TreeSet;
  * lost, it hears first from every other member which ballots there are, and answers no leader until
  * then.
  *
- * <p>Rule: Promise only with a whole memory.
+ * <p>Rule: Promise only with a whole memory. Rule: Ask twice after a lost disk.
  */
 final class Recovery {
   private final PaxosLog log;
   private final Standing standing;
   private final long nonce;
   private final long repeatNanos;
+
+  /** Members that have answered at least once. */
   private final TreeSet<NodeId> told = new TreeSet<>();
+
+  /** Members that have answered a Recall that was sent after the last addition to {@code told}. */
+  private final TreeSet<NodeId> confirmed = new TreeSet<>();
+
   private long askAtNanos = Long.MIN_VALUE;
   private long goalBallot;
   private long goal;
@@ -65,7 +71,7 @@ final class Recovery {
       }
     }
     silent.remove(standing.self());
-    silent.removeAll(told);
+    silent.removeAll(confirmed);
     return isMute() ? silent : List.of();
   }
 
@@ -80,17 +86,23 @@ final class Recovery {
       asked.add(leader);
     }
     for (NodeId other : asked) {
-      out.send(new Outgoing(other, new Recall(log.promised(), nonce)));
+      out.send(new Outgoing(other, new Recall(log.promised(), nonce + told.size())));
     }
   }
 
   /** Another member answers. */
   void onRecollection(NodeId from, Recollection answer, Effects out) {
-    if (standing.isWhole() || answer.nonce() != nonce) {
+    long round = answer.nonce() - nonce; // the size of told when the Recall was sent
+    if (standing.isWhole() || round < 0 || round > told.size()) {
       out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked"));
       return;
     }
-    told.add(from);
+    if (told.add(from)) {
+      // It may have won a ballot after the others answered, and then lost its own disk.
+      confirmed.clear();
+    } else if (round == told.size()) {
+      confirmed.add(from);
+    }
     if (isMute() && answer.ballot() > log.promised()) {
       log.promise(answer.ballot(), null); // it may have promised as much
     }

@@ -370,4 +370,22 @@ final class PaxosMutants {
         "Math.min(promise.commit(), answer.commit())",
         "promise.commit()");
   }
+
+  /** A replica recovers from a lost disk after one answer from each member. */
+  static SourceMutant recalledOnce() {
+    return mutant(
+        "ask each member once (rule: Ask twice after a lost disk)",
+        PROTOCOL + "Recovery",
+        "silent.removeAll(confirmed);",
+        "silent.removeAll(told);");
+  }
+
+  /** A duplicate of a member's first answer counts as its second one. */
+  static SourceMutant repeatedRecollectionCounted() {
+    return mutant(
+        "count an answer twice (rule: Ask twice after a lost disk)",
+        PROTOCOL + "Recovery",
+        "} else if (round == told.size()) {",
+        "} else {");
+  }
 }

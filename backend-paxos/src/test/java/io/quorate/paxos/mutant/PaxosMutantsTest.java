@@ -14,6 +14,7 @@ import io.quorate.paxos.protocol.ProposeTest;
 import io.quorate.paxos.story.DamagedLogStoriesTest;
 import io.quorate.paxos.story.MemberStoriesTest;
 import io.quorate.paxos.story.StalePromiseTest;
+import io.quorate.paxos.story.TwoLostDisksTest;
 import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
@@ -197,6 +198,16 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposeTest.class,
             "votesFetchedForAnEarlierAttemptAreNotDecided",
             "earlier attempt"),
+        story(
+            PaxosMutants.recalledOnce(),
+            TwoLostDisksTest.class,
+            "aBallotThatOnlyOneSurvivorRemembersIsNotMissed",
+            "does not hold"),
+        story(
+            PaxosMutants.repeatedRecollectionCounted(),
+            PromiseTest.class,
+            "aRepeatedAnswerDoesNotCountAsTheSecondOne",
+            "only once"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

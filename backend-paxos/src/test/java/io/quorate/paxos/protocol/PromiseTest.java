@@ -126,12 +126,36 @@ public final class PromiseTest {
         Entry.control(EntryKind.CONFIGURATION, 1, 1, 1, 1, ChainHash.ROOT, joining.encode());
     Fixture f = Fixture.ofThree().memory(Memory.PROMISES_LOST).start();
     f.receive(N2, new Accept(1, 0, 1, List.of(change))).receive(N2, SIGN_OF_LIFE).persist();
-    long nonce = f.lastTo(N2, Recall.class).nonce();
 
-    f.receive(N2, new Recollection(1, nonce, 1)).receive(N3, new Recollection(1, nonce, -1));
+    answerRecall(f, N2, N3);
+    answerRecall(f, N2, N3);
     assertThat(f.status().role()).as("n4 may have its promise").isEqualTo(Role.RECOVERING);
 
-    f.receive(n4, new Recollection(1, f.lastTo(n4, Recall.class).nonce(), -1));
+    answerRecall(f, n4);
+    answerRecall(f, N2, N3, n4);
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test // Rule: Ask twice after a lost disk
+  public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
+    Fixture f = Fixture.ofThree().memory(Memory.PROMISES_LOST).start().receive(N2, SIGN_OF_LIFE);
+    long nonce = f.lastTo(N2, Recall.class).nonce();
+
+    for (int copy = 1; copy <= 2; copy++) {
+      f.receive(N2, new Recollection(1, nonce, 0)).receive(N3, new Recollection(1, nonce, -1));
+    }
+    assertThat(f.status().role()).as("each was asked only once").isEqualTo(Role.RECOVERING);
+
+    answerRecall(f, N2, N3);
+    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  /** Sends the next heartbeat of the leader, n2, and answers the Recall that it triggers. */
+  private static void answerRecall(Fixture f, NodeId... members) {
+    f.pass(50).receive(N2, SIGN_OF_LIFE);
+    for (NodeId member : members) {
+      long last = member.equals(N2) ? f.status().lastSlot() : -1;
+      f.receive(member, new Recollection(1, f.lastTo(member, Recall.class).nonce(), last));
+    }
   }
 }
