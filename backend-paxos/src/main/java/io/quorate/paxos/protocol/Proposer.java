@@ -83,6 +83,10 @@ final class Proposer {
   private long highestRequested;
   private long lastAttempt;
   private int unanswered;
+
+  /** Attempts since a leader was last known, however they ended. */
+  private int attempts;
+
   private boolean gaveWay;
   private @Nullable Bid bid;
 
@@ -127,13 +131,16 @@ final class Proposer {
     return standing.leads() ? Long.MAX_VALUE : Math.min(deadlineNanos, askAgainNanos);
   }
 
-  /** Waits anew, for a random time, so that proposers do not meet again and again. */
+  /**
+   * Waits anew, for a random time, so that proposers do not meet again and again. Rule: Back off
+   * until a leader is known.
+   */
   void restartTimer(Now now) {
     long wait = random.nextLong(patience.minNanos(now), patience.maxNanos(now));
     boolean unfit = standing.diskFull() || !log.faulty().isEmpty(); // let somebody else be first
     long longer = unfit ? 2 * patience.maxNanos(now) : 0;
-    deadlineNanos =
-        now.monotonicNanos() + longer + (wait << Math.clamp(unanswered - 1, 0, BACK_OFF_MAX));
+    int doublings = Math.clamp(Math.max(unanswered, attempts) - 1, 0, BACK_OFF_MAX);
+    deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
   }
 
   /**
@@ -182,6 +189,7 @@ final class Proposer {
     heardBallot = log.promised();
     heardNanos = now.monotonicNanos();
     unanswered = 0;
+    attempts = 0;
     gaveWay = false;
     standing.contact(now.monotonicNanos());
     restartTimer(now);
@@ -280,6 +288,7 @@ final class Proposer {
     }
     long ballot = Math.max(highest, log.promised()) + 1;
     lastAttempt++;
+    attempts++;
     Bid next = new Bid(ballot, lastAttempt, insists, now.monotonicNanos());
     bid = next;
     highestRequested = ballot;
@@ -598,6 +607,7 @@ final class Proposer {
 
   /** Phase 1 is over. */
   void lead(Effects out) {
+    attempts = 0;
     bid = null;
     askAgainNanos = Long.MAX_VALUE;
     standing.become(

@@ -388,4 +388,13 @@ final class PaxosMutants {
         "} else if (round == told.size()) {",
         "} else {");
   }
+
+  /** A proposer that is outbid returns to the shortest timeout. */
+  static SourceMutant backOffForgotten() {
+    return mutant(
+        "back off only while nobody answers (rule: Back off until a leader is known)",
+        PROPOSER,
+        "Math.max(unanswered, attempts)",
+        "unanswered");
+  }
 }

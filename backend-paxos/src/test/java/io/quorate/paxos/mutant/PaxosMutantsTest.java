@@ -13,6 +13,7 @@ import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposeTest;
 import io.quorate.paxos.story.DamagedLogStoriesTest;
 import io.quorate.paxos.story.MemberStoriesTest;
+import io.quorate.paxos.story.SlowElectionTest;
 import io.quorate.paxos.story.StalePromiseTest;
 import io.quorate.paxos.story.TwoLostDisksTest;
 import io.quorate.sim.mutant.MemberMutants;
@@ -208,6 +209,11 @@ final class PaxosMutantsTest implements MutantSuite {
             PromiseTest.class,
             "aRepeatedAnswerDoesNotCountAsTheSecondOne",
             "only once"),
+        story(
+            PaxosMutants.backOffForgotten(),
+            SlowElectionTest.class,
+            "competingProposersElectALeaderOverSlowLinks",
+            "a leader is elected"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(
