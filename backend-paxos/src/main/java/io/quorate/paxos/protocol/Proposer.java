@@ -397,11 +397,13 @@ final class Proposer {
     open.promises.values().forEach(promise -> note(promise.votes(), latest));
     TreeMap<Long, Entry> values = new TreeMap<>();
     boolean own = true; // the log so far is what the ballot will propose
+    long kept = log.commit();
     // No value can link to a new no-op, so every slot after the first no-op gets one, too.
     for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
       Vote vote = Objects.requireNonNull(latest.get(slot));
       own &= log.matches(slot, vote.epoch());
       if (own && log.hasWhole(slot, vote.epoch())) {
+        kept = slot;
         continue;
       }
       Entry value = valueOf(open, vote);
@@ -421,13 +423,28 @@ final class Proposer {
         break; // a no-op takes its place
       }
     }
-    if (!log.deciders().widest().isVoter(standing.self())) {
+    if (!membersAfter(kept, values).isVoter(standing.self())) {
       follow(null, "has learned that it is not a voter any more", now, out);
     } else if (knowsAllVoters(open, values)) {
       take(open, latest, values, now, out);
     } else {
       choose(open, now, out);
     }
+  }
+
+  /**
+   * Returns the members at the end of the log that the ballot would propose. Rule: Lead only as a
+   * voter.
+   *
+   * @param kept last slot of this replica's log that is proposed as it is
+   */
+  private Configuration membersAfter(long kept, TreeMap<Long, Entry> values) {
+    for (Entry value : values.tailMap(kept, false).descendingMap().values()) {
+      if (value.kind() == EntryKind.CONFIGURATION) {
+        return Configuration.decode(value.body());
+      }
+    }
+    return log.configurations().at(kept).configuration();
   }
 
   /**

@@ -397,4 +397,13 @@ final class PaxosMutants {
         "Math.max(unanswered, attempts)",
         "unanswered");
   }
+
+  /** A proposer leads although the values that it found do not name it as a voter. */
+  static SourceMutant nonVoterLeads() {
+    return mutant(
+        "lead without being a voter (rule: Lead only as a voter)",
+        PROPOSER,
+        "membersAfter(kept, values).isVoter",
+        "log.deciders().widest().isVoter");
+  }
 }

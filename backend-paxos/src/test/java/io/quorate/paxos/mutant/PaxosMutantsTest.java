@@ -214,6 +214,11 @@ final class PaxosMutantsTest implements MutantSuite {
             SlowElectionTest.class,
             "competingProposersElectALeaderOverSlowLinks",
             "a leader is elected"),
+        story(
+            PaxosMutants.nonVoterLeads(),
+            ProposeTest.class,
+            "aProposerThatFindsItsOwnRemovalDoesNotLead",
+            "recovered without n1"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.ChainHash;
@@ -35,6 +36,7 @@ import io.quorate.paxos.message.PaxosMessage.Recollection;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -323,5 +325,45 @@ public final class ProposeTest {
     f.receive(N2, heartbeat).receive(N3, new Recall(1, 42));
 
     assertThat(f.lastTo(N3, Recollection.class)).isEqualTo(new Recollection(ballot, 42, -1));
+  }
+
+  @Test // Rule: Lead only as a voter
+  public void aProposerThatFindsItsOwnRemovalDoesNotLead() {
+    Configuration three = Configuration.ofVoters(List.of(Fixture.N1, N2, N3));
+    Configuration joint = joint(ChangeRules.begun(three, new MemberChange.Remove(Fixture.N1)));
+    Entry begin = members(1, ChainHash.ROOT, joint);
+    Entry end = members(2, begin.hash(), ChangeRules.settled(joint));
+    Fixture f = Fixture.ofThree().receive(N2, new Accept(1, 0, 0, List.of(begin))).persist();
+    long ballot = f.pass(5_000).bid();
+
+    f.receive(N2, promise(ballot, vote(1, 1, 1), vote(2, 1, 1))).receive(N3, promise(ballot));
+    f.receive(N2, new Fetched(ballot, List.of(end))).persist();
+
+    assertThat(f.status().role()).as("n3 may have recovered without n1").isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test // Rule: Lead only as a voter
+  public void aJoiningMemberWhosePromotionWasReplacedDoesNotLead() {
+    Configuration others = Configuration.ofVoters(List.of(N2, N3, NodeId.of("n4")));
+    Configuration joining =
+        ChangeRules.begun(others, new MemberChange.Add(Fixture.N1, "n1:1", false));
+    Entry add = members(1, ChainHash.ROOT, joining);
+    Entry promotion = members(2, add.hash(), joint(joining));
+    Entry noOp = Entry.control(EntryKind.TAKEOVER, 2, 2, 1, 1, add.hash(), new byte[0]);
+    Fixture f = Fixture.ofThree().receive(N2, new Accept(1, 0, 1, List.of(add, promotion)));
+    long ballot = f.persist().receive(N3, new Outbid(0, 2)).pass(5_000).bid();
+
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot, vote(2, 2, 2)));
+    f.receive(N3, new Fetched(ballot, List.of(noOp))).persist();
+
+    assertThat(f.status().role()).as("a leader never promotes itself").isEqualTo(Role.FOLLOWER);
+  }
+
+  private static Configuration joint(Configuration begun) {
+    return Objects.requireNonNull(ChangeRules.next(begun, node -> true));
+  }
+
+  private static Entry members(long slot, ChainHash parent, Configuration members) {
+    return Entry.control(EntryKind.CONFIGURATION, slot, 1, 1, 1, parent, members.encode());
   }
 }
