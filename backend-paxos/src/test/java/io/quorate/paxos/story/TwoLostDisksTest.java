@@ -4,6 +4,7 @@ package io.quorate.paxos.story;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.Role;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.world.PaxosWorlds;
@@ -15,7 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Two replicas of five lose their disks, and both were in the quorum that won a ballot. */
+/** Two replicas of five lose their disks. */
 public final class TwoLostDisksTest {
   private static final Duration SOON = Duration.ofSeconds(2);
 
@@ -41,6 +42,20 @@ public final class TwoLostDisksTest {
     Pending read = s.client(2).get(1);
     s.await(read);
     assertThat(read.value()).isEqualTo(2);
+    s.check();
+  }
+
+  @Test
+  public void replicasThatRecoverAtTheSameTimeDoNotWaitForEachOther() {
+    s.await(s.client(1).put(1, 1));
+    proposer.loseDisk();
+    acceptor.loseDisk();
+
+    s.heal();
+    s.run(SOON);
+
+    assertThat(Objects.requireNonNull(proposer.status()).role()).isEqualTo(Role.FOLLOWER);
+    assertThat(Objects.requireNonNull(acceptor.status()).role()).isEqualTo(Role.FOLLOWER);
     s.check();
   }
 
