@@ -33,9 +33,9 @@ final class Recovery {
   private final long repeatNanos;
 
   /** Members that have answered at least once. */
-  private final TreeSet<NodeId> told = new TreeSet<>();
+  private final TreeSet<NodeId> answered = new TreeSet<>();
 
-  /** Members that have answered a Recall that was sent after the last addition to {@code told}. */
+  /** Members that have answered a Recall sent after the last addition to {@code answered}. */
   private final TreeSet<NodeId> confirmed = new TreeSet<>();
 
   private long askAtNanos = Long.MIN_VALUE;
@@ -86,21 +86,21 @@ final class Recovery {
       asked.add(leader);
     }
     for (NodeId other : asked) {
-      out.send(new Outgoing(other, new Recall(log.promised(), nonce + told.size())));
+      out.send(new Outgoing(other, new Recall(log.promised(), nonce + answered.size())));
     }
   }
 
   /** Another member answers. */
   void onRecollection(NodeId from, Recollection answer, Effects out) {
-    long round = answer.nonce() - nonce; // the size of told when the Recall was sent
-    if (standing.isWhole() || round < 0 || round > told.size()) {
+    long round = answer.nonce() - nonce; // how many had answered when the Recall was sent
+    if (standing.isWhole() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked"));
       return;
     }
-    if (told.add(from)) {
+    if (answered.add(from)) {
       // It may have won a ballot after the others answered, and then lost its own disk.
       confirmed.clear();
-    } else if (round == told.size()) {
+    } else if (round == answered.size()) {
       confirmed.add(from);
     }
     if (isMute() && answer.ballot() > log.promised()) {

@@ -377,7 +377,7 @@ final class PaxosMutants {
         "ask each member once (rule: Ask twice after a lost disk)",
         PROTOCOL + "Recovery",
         "silent.removeAll(confirmed);",
-        "silent.removeAll(told);");
+        "silent.removeAll(answered);");
   }
 
   /** A duplicate of a member's first answer counts as its second one. */
@@ -385,7 +385,7 @@ final class PaxosMutants {
     return mutant(
         "count an answer twice (rule: Ask twice after a lost disk)",
         PROTOCOL + "Recovery",
-        "} else if (round == told.size()) {",
+        "} else if (round == answered.size()) {",
         "} else {");
   }
 
