@@ -95,7 +95,8 @@ public final class RaftCodec implements MessageCodec {
               AppendOkHead.newBuilder()
                   .setMatch(ok.match())
                   .setRound(ok.round())
-                  .setDiskFull(ok.diskFull()));
+                  .setDiskFull(ok.diskFull())
+                  .setVotesLost(ok.votesLost()));
       case AppendReject reject ->
           head.setAppendReject(
               AppendRejectHead.newBuilder()
@@ -249,7 +250,8 @@ public final class RaftCodec implements MessageCodec {
                   term,
                   notNegative(head.getAppendOk().getMatch(), "match"),
                   notNegative(head.getAppendOk().getRound(), "round"),
-                  head.getAppendOk().getDiskFull());
+                  head.getAppendOk().getDiskFull(),
+                  head.getAppendOk().getVotesLost());
           case APPEND_REJECT -> reject(term, head.getAppendReject());
           case STALE_TERM -> new StaleTerm(term);
           case SNAPSHOT_ACK ->

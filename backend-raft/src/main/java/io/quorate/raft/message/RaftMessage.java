@@ -188,8 +188,16 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Cumulative.
    *
    * @param diskFull whether its disk has room for hardly more than votes
+   * @param votesLost whether the sender may have forgotten a vote in a later term; then the leader
+   *     uses {@code match} only to send further entries, not to commit
    */
-  record AppendOk(long term, long match, long round, boolean diskFull) implements ToLeader {
+  record AppendOk(long term, long match, long round, boolean diskFull, boolean votesLost)
+      implements ToLeader {
+    /** The answer of a replica that remembers its votes. */
+    public AppendOk(long term, long match, long round, boolean diskFull) {
+      this(term, match, round, diskFull, false);
+    }
+
     /** The answer of a replica with room. */
     public AppendOk(long term, long match, long round) {
       this(term, match, round, false);

@@ -3,6 +3,7 @@
 package io.quorate.raft.protocol;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.Memory;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
@@ -31,9 +32,14 @@ import java.util.TreeSet;
  * vote of this replica can matter in a later one; and in the current one, which has its leader, it
  * votes no more.
  *
+ * <p>Only the voters are asked. A joining or removed member may be a candidate according to its own
+ * log, but cannot win once the others have committed an entry of the leader's term and the latest
+ * configuration. The replica waits for that commit, in which it does not count itself.
+ *
  * <p>What is forgotten stands in the hard state until then: a restart changes nothing.
  *
- * <p>Rule: Vote only with a whole log. Rule: Hear all terms before voting again.
+ * <p>Rule: Vote only with a whole log. Rule: Hear all terms before voting again. Rule: Ask the
+ * voters of a committed configuration.
  */
 final class HeadRepair {
   /** For how many signs of life a leader may be wrong about the end of this log. */
@@ -106,6 +112,20 @@ final class HeadRepair {
     return silent;
   }
 
+  /**
+   * Returns true while a member that is not asked for its term could still be elected with a lost
+   * vote. If nothing can be committed without this replica, as when a group shrinks to two voters,
+   * waiting would never end. Every election then needs the other voter, which has the leader's log.
+   */
+  private boolean awaitsCommit() {
+    ConfigurationHistory configurations = log.configurations();
+    boolean committed =
+        log.commit() >= configurations.slot() && log.matches(log.commit(), log.term());
+    return log.votesLost()
+        && !committed
+        && configurations.current().quorumHolds(voter -> !voter.equals(state.self()));
+  }
+
   /** The leader answered. */
   void onGoal(NodeId from, RepairGoal answer, Effects out) {
     if (state.headCertain() || answer.nonce() != nonce || goalTerm == log.term()) {
@@ -137,7 +157,8 @@ final class HeadRepair {
         || leader == null
         || goalTerm != log.term()
         || Math.min(agreed, log.durable()) < goal
-        || !silent().isEmpty()) {
+        || !silent().isEmpty()
+        || awaitsCommit()) {
       return false;
     }
     if (log.memory() == Memory.PROMISES_LOST && log.votedFor() == null) {
@@ -161,6 +182,9 @@ final class HeadRepair {
     }
     if (Math.min(agreed, log.durable()) < goal) {
       return lost + ": it does not vote until it has the leader's log up to slot " + goal;
+    }
+    if (silent.isEmpty() && awaitsCommit()) {
+      return lost + ": it does not vote until the others have committed the leader's log";
     }
     return lost
         + ": it does not vote until all others have told their terms; silent so far: "

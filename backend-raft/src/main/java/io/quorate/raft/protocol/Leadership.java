@@ -303,7 +303,7 @@ final class Leadership {
 
   private long durableOn(NodeId voter) {
     Progress follower = replicator.of(voter);
-    return follower == null ? log.durable() : follower.match();
+    return follower == null ? log.durable() : follower.countedMatch();
   }
 
   /** An operator wants other members. */
@@ -485,7 +485,7 @@ final class Leadership {
     fullDisks.count(
         voter -> {
           Progress follower = replicator.of(voter);
-          return follower != null && isAlive(follower, now);
+          return follower != null && !follower.votesLost() && isAlive(follower, now);
         },
         configuration()::quorumHolds);
   }

@@ -77,7 +77,8 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
         new FetchReply(4, entries(), List.of(slot(6)), List.of(slot(7), slot(8)), List.of(slot(1))),
         new SnapshotWanted(4, 9),
         new TermQuery(4, -1),
-        new TermReply(4, -1));
+        new TermReply(4, -1),
+        new AppendOk(4, 9, 0, false, true));
   }
 
   @Override

@@ -307,6 +307,28 @@ final class RaftMutants {
             RAFT, ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
   }
 
+  /** A replica that has lost its disk confirms the reads of a deposed leader. */
+  static SourceMutant lostDiskEchoesRounds() {
+    return SourceMutant.named(
+            "echo a round after a lost disk (rule: Count no replica that may have lost its votes)")
+        .replace(RAFT, APPENDS, "log.votesLost() ? 0 : message.round()", "message.round()");
+  }
+
+  /** A replica that has lost its disk commits the writes of a deposed leader. */
+  static SourceMutant lostDiskCounted() {
+    return SourceMutant.named(
+            "commit with a lost disk (rule: Count no replica that may have lost its votes)")
+        .replace(RAFT, LEADERSHIP, "follower.countedMatch()", "follower.match()");
+  }
+
+  /** Recovery ends while a member that was not asked can still be elected. */
+  static SourceMutant recoveredBeforeCommit() {
+    return SourceMutant.named(
+            "recover under an uncommitted configuration (rule: Ask the voters of a committed"
+                + " configuration)")
+        .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
+  }
+
   /** A member that comes back without its memory is taken for the one it was. */
   static SourceMutant greetingUnheard() {
     return SourceMutant.named("do not look at the greeting")

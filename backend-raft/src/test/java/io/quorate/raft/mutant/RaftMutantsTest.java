@@ -14,6 +14,7 @@ import io.quorate.raft.story.DamagedLogStoriesTest;
 import io.quorate.raft.story.ForgetfulMemberStoriesTest;
 import io.quorate.raft.story.FullDiskStoriesTest;
 import io.quorate.raft.story.LostMemoryStoriesTest;
+import io.quorate.raft.story.LostVoteTest;
 import io.quorate.raft.story.MemberStoriesTest;
 import io.quorate.raft.story.OutboxStoriesTest;
 import io.quorate.raft.story.RaftTimeTest;
@@ -139,6 +140,21 @@ final class RaftMutantsTest implements MutantSuite {
             DamagedLogStoriesTest.class,
             "aLostTruncationIsRepairedFromPeers",
             "stands aside"),
+        story(
+            RaftMutants.lostDiskEchoesRounds(),
+            LostVoteTest.class,
+            "aLostDiskDoesNotConfirmAReadOfADeposedLeader",
+            "stale read"),
+        story(
+            RaftMutants.lostDiskCounted(),
+            LostVoteTest.class,
+            "aLostDiskDoesNotCommitAWriteOfADeposedLeader",
+            "two logs"),
+        story(
+            RaftMutants.recoveredBeforeCommit(),
+            LostVoteTest.class,
+            "aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite",
+            "without the committed"),
         story(
             RaftMutants.commitsForgotten(),
             CommittedBeforeTest.class,

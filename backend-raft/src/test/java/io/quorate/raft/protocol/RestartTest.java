@@ -17,6 +17,7 @@ import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
 import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.RepairGoal;
 import io.quorate.raft.message.RaftMessage.RepairQuery;
@@ -189,7 +190,7 @@ class RestartTest {
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     replica.receive(N2, append(3, 0, 0, 3)).persist();
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
-    replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
+    replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
     replica.receive(N3, new TermReply(2, nonce + 1)).assertIgnored("TermReply");
     assertThat(replica.status().role()).as("n3 is silent").isEqualTo(Role.RECOVERING);
@@ -202,6 +203,41 @@ class RestartTest {
     assertThat(replica.lastTo(N3, VoteReply.class).granted()).as("term 3 has a leader").isFalse();
     replica.receive(N3, vote(4, 9, 3)).persist();
     assertThat(replica.lastTo(N3, VoteReply.class).granted()).isTrue();
+  }
+
+  /** Until then a joining member may be a voter in its own log, and win with a lost vote. */
+  @Test
+  void replicaWithoutItsDiskWaitsForACommitInTheLeadersTerm() {
+    Fixture replica = Fixture.ofThree().diskLost().start().persist();
+    replica.receive(N2, append(3, 0, 1, 2, 3)).persist();
+    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    replica.receive(N2, new RepairGoal(3, nonce, 2)).receive(N2, append(3, 2, 1, 2, 3)).persist();
+    replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
+    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(replica.status().roleReason()).endsWith("have committed the leader's log");
+
+    replica.receive(N2, append(3, 2, 2, 2, 3));
+    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test
+  void replicaWithoutItsDiskDoesNotWaitForACommitThatNeedsIt() {
+    Fixture replica = Fixture.ofGroup(2).diskLost().start().persist();
+    replica.receive(N2, append(3, 0, 0, 3)).persist();
+    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
+    replica.receive(N2, new TermReply(3, nonce));
+    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test
+  void aLateAcknowledgementDoesNotMakeThoseOfALostDiskCount() {
+    Fixture leader = Fixture.ofThree().log(1, 1).start().leadAndCommit().propose("x").persist();
+    leader.receive(N2, new AppendOk(2, 5, 0, false, true)).acknowledge(N2, 4);
+    assertThat(leader.status().commitSlot()).isEqualTo(4);
+
+    leader.acknowledge(N2, 5);
+    assertThat(leader.status().commitSlot()).isEqualTo(5);
   }
 
   /** Somebody is in a later term, in which the lost vote may have been given: its leader counts. */

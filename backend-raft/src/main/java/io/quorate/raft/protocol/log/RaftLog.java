@@ -113,6 +113,14 @@ public final class RaftLog {
     return memory;
   }
 
+  /**
+   * Returns true if this replica may have forgotten a vote, and with it the promise to reject
+   * leaders of earlier terms. Rule: Count no replica that may have lost its votes.
+   */
+  public boolean votesLost() {
+    return memory == Memory.PROMISES_LOST;
+  }
+
   /** Sets what this replica knows of what it told the others; durable with the next write. */
   public void remember(Memory now) {
     memory = now;

@@ -70,7 +70,12 @@ public final class AppendHandler {
   }
 
   private AppendOk ok(long match, Append message) {
-    return new AppendOk(log.term(), match, message.round(), state.diskFull());
+    return new AppendOk(log.term(), match, echo(message), state.diskFull(), log.votesLost());
+  }
+
+  /** An echoed round confirms that the sender has not voted in a later term. */
+  private long echo(Append message) {
+    return log.votesLost() ? 0 : message.round();
   }
 
   /**
@@ -143,7 +148,7 @@ public final class AppendHandler {
     long hint = log.lastSlotWithTermAtMost(prev, message.prevTerm());
     send(
         from,
-        new AppendReject(log.term(), prev, hint, log.termAt(hint), log.lastSlot(), message.round()),
+        new AppendReject(log.term(), prev, hint, log.termAt(hint), log.lastSlot(), echo(message)),
         out);
   }
 

@@ -42,6 +42,8 @@ public final class Progress {
   private final InFlight inFlight;
   private Mode mode = Mode.PROBE;
   private long match;
+  private long countedMatch;
+  private boolean votesLost;
   private long next;
   private boolean probing;
   private long probeBytes;
@@ -70,6 +72,16 @@ public final class Progress {
   /** Last slot up to which its log is durable and agrees with the leader's. */
   public long match() {
     return match;
+  }
+
+  /** Returns the part of {@link #match} that counts for a commit. */
+  public long countedMatch() {
+    return countedMatch;
+  }
+
+  /** Returns true if its last acknowledgement did not count for a commit. */
+  public boolean votesLost() {
+    return votesLost;
   }
 
   /** Next slot to be sent. */
@@ -152,6 +164,17 @@ public final class Progress {
     next = Math.max(next, match + 1);
   }
 
+  /**
+   * Counts an acknowledgement for commits, unless its sender may have lost its votes. This is
+   * decided per message, because one from before the loss can arrive after later ones.
+   */
+  void count(long slot, boolean senderLostVotes) {
+    votesLost = senderLostVotes;
+    if (!senderLostVotes) {
+      countedMatch = Math.max(countedMatch, slot);
+    }
+  }
+
   /** Looks for the place where the logs agree, beginning before {@code probeNext}. */
   void probe(long probeNext) {
     mode = Mode.PROBE;
@@ -183,6 +206,7 @@ public final class Progress {
   /** It lost entries that it had acknowledged. */
   void forgetMatch() {
     match = 0;
+    countedMatch = 0;
     if (mode == Mode.REPLICATE) {
       probe(next);
     }

@@ -245,6 +245,7 @@ public final class Replicator {
     Check.that(
         ok.match() <= log.lastSlot(), "match %s beyond the end %s", ok.match(), log.lastSlot());
     follower.heard(ok.round(), now.monotonicNanos());
+    follower.count(ok.match(), ok.votesLost());
     SnapshotTransfer transfer = follower.transfer();
     if (transfer != null) {
       follower.acknowledge(ok.match());

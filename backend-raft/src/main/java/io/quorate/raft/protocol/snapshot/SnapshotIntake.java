@@ -51,11 +51,15 @@ public final class SnapshotIntake {
     }
     if (hasAlready(snapshot, applied, out)) {
       long match = Math.min(snapshot.slot(), log.durable());
-      log.release(new Outgoing(from, new AppendOk(log.term(), match, 0)));
+      log.release(new Outgoing(from, ok(match)));
       return true;
     }
     receiver.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), out);
     return false;
+  }
+
+  private AppendOk ok(long match) {
+    return new AppendOk(log.term(), match, 0, false, log.votesLost());
   }
 
   /** Whether the log holds everything up to the snapshot; it is then committed. */
@@ -91,7 +95,7 @@ public final class SnapshotIntake {
         log.compactThrough(snapshot); // nothing up to it is needed any more
       }
       if (sender != null) {
-        log.release(new Outgoing(sender, new AppendOk(log.term(), snapshot.slot(), 0)));
+        log.release(new Outgoing(sender, ok(snapshot.slot())));
       }
       log.flush(now, out);
       out.install(snapshot);
