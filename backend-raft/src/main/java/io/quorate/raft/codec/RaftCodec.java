@@ -160,9 +160,11 @@ public final class RaftCodec implements MessageCodec {
               RequestVoteHead.newBuilder()
                   .setLastSlot(question.lastSlot())
                   .setLastTerm(question.lastTerm())
-                  .setTransfer(question.transfer()));
+                  .setTransfer(question.transfer())
+                  .setNonce(question.nonce()));
       case VoteReply reply ->
-          head.setVoteReply(VoteReplyHead.newBuilder().setGranted(reply.granted()));
+          head.setVoteReply(
+              VoteReplyHead.newBuilder().setGranted(reply.granted()).setNonce(reply.nonce()));
     }
   }
 
@@ -308,9 +310,10 @@ public final class RaftCodec implements MessageCodec {
           term,
           notNegative(head.getRequestVote().getLastSlot(), "slot"),
           notNegative(head.getRequestVote().getLastTerm(), "term"),
-          head.getRequestVote().getTransfer());
+          head.getRequestVote().getTransfer(),
+          head.getRequestVote().getNonce());
     }
-    return new VoteReply(term, head.getVoteReply().getGranted());
+    return new VoteReply(term, head.getVoteReply().getGranted(), head.getVoteReply().getNonce());
   }
 
   private static Append append(long term, AppendHead head, List<byte[]> attachments)

@@ -58,17 +58,32 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param transfer the old leader asked for this election, so that voters need not wait until they
    *     have missed it (dissertation §3.10)
+   * @param nonce random for each start of the candidate; 0 from earlier releases
    */
-  record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer)
+  record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
       implements OfElection {
+    /** A request without a nonce, as earlier releases send it. */
+    public RequestVote(long term, long lastSlot, long lastTerm, boolean transfer) {
+      this(term, lastSlot, lastTerm, transfer, 0);
+    }
+
     @Override
     public String name() {
       return "RequestVote";
     }
   }
 
-  /** Answer to {@link RequestVote}; if granted, term and vote are durable. */
-  record VoteReply(long term, boolean granted) implements OfElection {
+  /**
+   * Answer to {@link RequestVote}; if granted, term and vote are durable.
+   *
+   * @param nonce that of the request; 0 from earlier releases, and if the terms differ
+   */
+  record VoteReply(long term, boolean granted, long nonce) implements OfElection {
+    /** A reply without a nonce. */
+    public VoteReply(long term, boolean granted) {
+      this(term, granted, 0);
+    }
+
     @Override
     public String name() {
       return "VoteReply";

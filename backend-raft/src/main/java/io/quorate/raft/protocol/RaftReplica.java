@@ -103,7 +103,6 @@ public final class RaftReplica implements ReplicaCore {
             timing.electionTimeoutMax().toNanos(),
             timing.patienceMax().toNanos(),
             timing.heartbeatInterval().toNanos());
-    this.elections = new Elections(config, log, state, patience, seat.random());
     this.appends = new AppendHandler(log, state);
     this.liveNanos = timing.electionTimeoutMax().plus(timing.rest()).toNanos();
     this.forwardedReads =
@@ -115,9 +114,9 @@ public final class RaftReplica implements ReplicaCore {
             seat.random().nextLong() >>> 2);
     this.compaction = new Compaction(log, config.snapshots());
     this.intake = new SnapshotIntake(log, state, compaction);
-    this.headRepair =
-        new HeadRepair(
-            log, state, seat.random().nextLong(), config.timing().heartbeatInterval().toNanos());
+    long nonce = seat.random().nextLong();
+    this.elections = new Elections(config, log, state, patience, seat.random(), nonce);
+    this.headRepair = new HeadRepair(log, state, nonce, timing.heartbeatInterval().toNanos());
     this.damage = new Damage(config, log, state, compaction);
     this.diskStallNanos = config.timing().diskStallTimeout().toNanos();
   }

@@ -78,7 +78,9 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
         new SnapshotWanted(4, 9),
         new TermQuery(4, -1),
         new TermReply(4, -1),
-        new AppendOk(4, 9, 0, false, true));
+        new AppendOk(4, 9, 0, false, true),
+        new RequestVote(4, 7, 2, true, -1),
+        new VoteReply(4, true, -1));
   }
 
   @Override

@@ -329,6 +329,14 @@ final class RaftMutants {
         .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
   }
 
+  /** A vote that was requested before the candidate lost its disk counts afterwards. */
+  static SourceMutant voteNonceIgnored() {
+    return SourceMutant.named(
+            "count a vote for an earlier start (rule: Count a vote only for the process that asked"
+                + " for it)")
+        .replace(RAFT, ELECTIONS, "reply.nonce() != 0 && reply.nonce() != nonce", "false");
+  }
+
   /** A member that comes back without its memory is taken for the one it was. */
   static SourceMutant greetingUnheard() {
     return SourceMutant.named("do not look at the greeting")

@@ -156,6 +156,11 @@ final class RaftMutantsTest implements MutantSuite {
             "aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite",
             "without the committed"),
         story(
+            RaftMutants.voteNonceIgnored(),
+            LostVoteTest.class,
+            "aVoteFromALostDiskDoesNotElectACandidateThatLostItsDisk",
+            "without the committed"),
+        story(
             RaftMutants.commitsForgotten(),
             CommittedBeforeTest.class,
             "committedEntriesAreNotTruncatedAfterARestartEither",

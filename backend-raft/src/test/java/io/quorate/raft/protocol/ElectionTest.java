@@ -82,8 +82,12 @@ public class ElectionTest {
     assertThat(replica.sentTo(N2, RequestVote.class)).isEmpty();
     assertThat(replica.out().writes.get(0).hardState()).isEqualTo(new HardState(3, N1).encode());
     replica.persist();
-    assertThat(replica.sentTo(N2, RequestVote.class)).containsExactly(vote(3, 3, 2));
-    assertThat(replica.sentTo(N3, RequestVote.class)).containsExactly(vote(3, 3, 2));
+    assertThat(replica.sentTo(N2, RequestVote.class))
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("nonce")
+        .containsExactly(vote(3, 3, 2));
+    assertThat(replica.sentTo(N3, RequestVote.class))
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("nonce")
+        .containsExactly(vote(3, 3, 2));
   }
 
   /** Paper §5.2: a candidate wins with votes from a majority for the same term. */

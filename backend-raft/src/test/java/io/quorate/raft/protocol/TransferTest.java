@@ -38,7 +38,8 @@ class TransferTest {
   void targetCampaignsAtOnce() {
     Fixture target = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     target.receive(N2, new TimeoutNow(1)).persist();
-    assertThat(target.lastTo(N3, RequestVote.class)).isEqualTo(new RequestVote(2, 0, 0, true));
+    RequestVote request = target.lastTo(N3, RequestVote.class);
+    assertThat(request).isEqualTo(new RequestVote(2, 0, 0, true, request.nonce()));
     Fixture stranger = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     stranger.receive(N3, new TimeoutNow(1)).assertIgnored("TimeoutNow");
     assertThat(stranger.status().epoch()).isEqualTo(1);

@@ -63,6 +63,51 @@ public final class LostVoteTest {
     s.resume(old);
   }
 
+  @Test // Rule: Count a vote only for the process that asked for it
+  public void aVoteFromALostDiskDoesNotElectACandidateThatLostItsDisk() {
+    SimNode leader = s.leader();
+    SimNode candidate = s.follower(1);
+    SimNode voter = s.follower(2);
+    long term = status(leader).epoch() + 1;
+
+    link(candidate, voter).single(1, SOON.toNanos());
+    link(candidate, leader).cut();
+    leader.order(new AdminCommand.TransferLeadership(candidate.id()));
+    s.until(() -> status(candidate).epoch() == term, SOON, "the candidate campaigns");
+    s.run(Duration.ofMillis(20));
+    loseDiskAndRecover(candidate, leader);
+
+    link(voter, candidate).single(1, LATE.toNanos());
+    s.until(() -> status(voter).epoch() == term, SOON, "the voter gets the old request");
+    long voteArrives = s.world().now() + LATE.toNanos();
+    link(voter, leader).cut();
+    s.run(Duration.ofMillis(20));
+    loseDiskAndRecover(voter, leader);
+
+    // A delayed TimeoutNow makes the candidate use the term again just before the vote arrives.
+    s.run(Duration.ofMillis(200));
+    long delay = voteArrives - Duration.ofMillis(50).toNanos() - s.world().now();
+    link(leader, candidate).single(1, delay);
+    leader.order(new AdminCommand.TransferLeadership(candidate.id()));
+    link(leader, candidate).dropKind("Append");
+    s.await(s.client(1).put(1, 2));
+    link(candidate, leader).cut();
+    link(candidate, voter).cut();
+    s.until(() -> status(candidate).epoch() == term, LATE, "the term is used again");
+    s.run(Duration.ofMillis(100));
+
+    assertThat(status(candidate).role()).isEqualTo(Role.CANDIDATE);
+    s.check();
+  }
+
+  private void loseDiskAndRecover(SimNode node, SimNode leader) {
+    node.loseDisk();
+    link(node, leader).mend();
+    s.restart(node);
+    s.run(Duration.ofMillis(10));
+    s.until(() -> status(node).role() == Role.FOLLOWER, SOON, node.id() + " recovers");
+  }
+
   /** The candidate is no member in the leader's log, so the recovering replica does not ask it. */
   @Test // Rule: Ask the voters of a committed configuration
   public void aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite() {

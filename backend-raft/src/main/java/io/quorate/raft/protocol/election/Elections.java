@@ -41,6 +41,7 @@ public final class Elections {
   private final SoftState state;
   private final Patience patience;
   private final RandomGenerator random;
+  private final long nonce;
   private final long timeoutMaxNanos;
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
@@ -52,14 +53,24 @@ public final class Elections {
   private int unanswered;
   private @Nullable Ballot ballot;
 
-  /** Works on the given log and state. */
+  /**
+   * Works on the given log and state.
+   *
+   * @param nonce random, so that votes requested before this start are not counted
+   */
   public Elections(
-      RaftConfig config, RaftLog log, SoftState state, Patience patience, RandomGenerator random) {
+      RaftConfig config,
+      RaftLog log,
+      SoftState state,
+      Patience patience,
+      RandomGenerator random,
+      long nonce) {
     this.config = config;
     this.log = log;
     this.state = state;
     this.patience = patience;
     this.random = random;
+    this.nonce = nonce;
     this.timeoutMaxNanos = config.timing().electionTimeoutMax().toNanos();
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
@@ -258,7 +269,8 @@ public final class Elections {
     state.become(
         Phase.CANDIDATE, null, transfer ? "leadership was handed over" : "an election can be won");
     announce(out);
-    RequestVote question = new RequestVote(log.term(), log.lastSlot(), log.lastTerm(), transfer);
+    RequestVote question =
+        new RequestVote(log.term(), log.lastSlot(), log.lastTerm(), transfer, nonce);
     for (NodeId voter : configuration().voters()) {
       if (!voter.equals(state.self())) {
         log.release(new Outgoing(voter, question));
@@ -380,7 +392,7 @@ public final class Elections {
     } else {
       out.trace(new Trace.Noted("raft §5.2 no vote", from + " gets none: " + refusal));
     }
-    log.release(new Outgoing(from, new VoteReply(log.term(), granted)));
+    log.release(new Outgoing(from, new VoteReply(log.term(), granted, question.nonce())));
   }
 
   /**
@@ -392,6 +404,12 @@ public final class Elections {
     Ballot open = ballot;
     if (open == null || state.phase() != Phase.CANDIDATE) {
       out.trace(new Trace.Ignored(from, reply.name(), "no election is open"));
+      return false;
+    }
+    if (reply.nonce() != 0 && reply.nonce() != nonce) {
+      // This replica used the term before it lost its disk.
+      // Rule: Count a vote only for the process that asked for it.
+      out.trace(new Trace.Ignored(from, reply.name(), "it answers a request of an earlier start"));
       return false;
     }
     Check.that(open.term() == log.term(), "ballot of %s in term %s", open.term(), log.term());
