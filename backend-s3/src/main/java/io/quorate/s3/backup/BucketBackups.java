@@ -13,10 +13,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ public final class BucketBackups implements BackupStore {
   private static final int PART_BYTES = 8 << 20;
   private static final String MANIFEST = "/manifest";
   private static final String FIRST = "parts=";
+  private static final Pattern OWN_KEY = Pattern.compile("manifest|[0-9a-f-]{36}-[0-9]{6,}");
 
   private final ObjectStore store;
   private final ObjectCalls calls;
@@ -63,7 +66,7 @@ public final class BucketBackups implements BackupStore {
     for (String key : calls.list(base)) {
       String[] names = key.substring(base.length()).split("/", -1);
       if (names.length == 2) {
-        found.merge(names[0], MANIFEST.endsWith(names[1]), Boolean::logicalOr);
+        found.merge(names[0], MANIFEST.equals("/" + names[1]), Boolean::logicalOr);
       }
     }
     return found;
@@ -120,9 +123,17 @@ public final class BucketBackups implements BackupStore {
   @Override
   public void delete(String name) throws IOException {
     calls.delete(base + name + MANIFEST); // without it the rest is no backup
-    for (String key : calls.list(base + name + "/")) {
+    for (String key : keysOf(name)) {
       calls.delete(key);
     }
+  }
+
+  /** Lists the objects of one backup, but not those of backups that use its name as a prefix. */
+  private List<String> keysOf(String name) throws IOException {
+    String prefix = base + name + "/";
+    return calls.list(prefix).stream()
+        .filter(key -> OWN_KEY.matcher(key.substring(prefix.length())).matches())
+        .toList();
   }
 
   @Override
@@ -136,7 +147,9 @@ public final class BucketBackups implements BackupStore {
     private final byte[] manifest;
     private final String attempt = UUID.randomUUID().toString();
     private final PartsOutput out;
-    private boolean published;
+
+    /** Whether a manifest that names these parts exists, or may still appear. */
+    private boolean referenced;
 
     Parts(String name, byte[] manifest) {
       this.name = name;
@@ -160,20 +173,25 @@ public final class BucketBackups implements BackupStore {
       object.writeBytes(
           (FIRST + attempt + " " + out.parts() + "\n").getBytes(StandardCharsets.ISO_8859_1));
       object.writeBytes(manifest);
+      // A request without an answer may be executed, even later. Only a clear "no" frees the parts.
+      referenced = true;
       if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
+        referenced = false;
         throw new IOException(describe(name) + " was written by somebody else meanwhile");
       }
-      published = true;
-      for (String key : calls.list(base + name + "/")) {
-        if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
-          calls.delete(key); // of attempts that can no longer become a backup
+      // The backup is complete, whether or not this succeeds.
+      ObjectCalls.tidy(() -> {
+        for (String key : keysOf(name)) {
+          if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
+            calls.delete(key); // of attempts that can no longer become a backup
+          }
         }
-      }
+      });
     }
 
     @Override
     public void close() {
-      if (!published) {
+      if (!referenced) {
         ObjectCalls.tidy(() -> {
           out.settle();
           for (int part = 0; part < out.parts(); part++) {

@@ -85,7 +85,7 @@ public final class RestoredRoot {
                 new ObjectRequest.Put(
                     keys.part(place, part),
                     SnapshotPart.bytes(group, first.incarnation(), place, part, bytes)));
-    boolean founded = false;
+    boolean referenced = false;
     try {
       SnapshotRef snapshot = write(seed, parts);
       SnapshotManifest manifest = new SnapshotManifest(snapshot, partBytes);
@@ -99,12 +99,14 @@ public final class RestoredRoot {
               first,
               manifest.place(place.nonce()),
               snapshot.timeFloorNanos());
-      founded = calls.create(keys.root(), root.bytes());
-      if (!founded) {
+      // A request without an answer may be executed, even later. Only a clear "no" frees the parts.
+      referenced = true;
+      if (!calls.create(keys.root(), root.bytes())) {
+        referenced = false;
         throw new StartException(taken());
       }
     } finally {
-      if (!founded) {
+      if (!referenced) {
         parts.settle();
         remove(place, parts.parts());
       }
