@@ -114,6 +114,8 @@ final class RecoverCommand implements Callable<Integer> {
           "it would be the only member, instead of "
               + last.members()
               + ": what the others acknowledged and it never got is lost for good");
+      talk.println("epochs and indexes would continue above " + last.continuesAbove());
+      ClockWarning.ifBehind(Instant.now(), written, "the last log entry", spec);
       if (!dryRun && !yes) {
         requireYes(talk);
       }
@@ -125,6 +127,8 @@ final class RecoverCommand implements Callable<Integer> {
         object.put("log_entries", last.lastSlot());
         object.put("last_written", written.toString());
         object.put("instead_of", last.members().toString());
+        object.put("epochs_above", last.continuesAbove());
+        object.put("indices_above", last.continuesAbove());
         out.println(object);
       }
       if (!dryRun) {

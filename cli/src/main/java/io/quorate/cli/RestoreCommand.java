@@ -10,6 +10,7 @@ import io.quorate.node.RestorePlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,8 @@ final class RestoreCommand implements Callable<Integer> {
                 overrides,
                 only,
                 number == null ? OptionalLong.empty() : OptionalLong.of(number));
+    ClockWarning.ifBehind(
+        Instant.ofEpochSecond(plan.restore()), plan.manifest().taken(), "the backup", spec);
     if (!dryRun) {
       BackupBar bar = new BackupBar(spec.commandLine().getErr());
       plan.carryOut(bar);

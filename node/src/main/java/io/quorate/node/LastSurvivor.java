@@ -7,13 +7,10 @@ import com.google.inject.Injector;
 import com.google.inject.Stage;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.log.DurableState;
-import io.quorate.core.log.DurableWrite;
-import io.quorate.core.log.LogHead;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.members.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.recovery.ForcedStart;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -25,22 +22,23 @@ import java.util.List;
 /**
  * A replica whose group has lost a majority for good, and that is to go on as a group of one: what
  * it has counts, whatever of it was committed. What others acknowledged and it never got is lost.
- * Those who belonged to the old group are refused by the new one, and refuse it.
+ * Those who belonged to the old group are refused by the new one, and refuse it. Indexes and
+ * epochs continue above all that the old group can have reached.
  *
  * <p>Holds the replica's files until it is closed.
  */
 public final class LastSurvivor implements AutoCloseable {
   private final StorageEngine.Opened files;
   private final Membership membership;
-  private final LogHead head;
-  private final Backend.Alone alone;
+  private final ForcedStart start;
+  private final long second;
 
   private LastSurvivor(
-      StorageEngine.Opened files, Membership membership, LogHead head, Backend.Alone alone) {
+      StorageEngine.Opened files, Membership membership, ForcedStart start, long second) {
     this.files = files;
     this.membership = membership;
-    this.head = head;
-    this.alone = alone;
+    this.start = start;
+    this.second = second;
   }
 
   /**
@@ -98,30 +96,11 @@ public final class LastSurvivor implements AutoCloseable {
     }
     Membership membership =
         Membership.read(record, config.node(), List.copyOf(config.members().keySet()), 0);
-    String aside = membership.aside();
-    if (aside != null || !membership.isMember()) {
-      throw new Backend.CannotRecover(
-          config.node()
-              + " takes no part in its group"
-              + (aside == null ? "" : ": " + aside)
-              + ". Choose another survivor, or restore a backup");
-    }
-    if (membership.configuration().voters().equals(List.of(config.node()))) {
-      throw new Backend.CannotRecover(
-          config.node() + " is the only member already: start it with quorate serve");
-    }
-    List<SnapshotRef> snapshots = files.snapshots().list();
-    DurableState found = files.log().recover(snapshots.isEmpty() ? null : snapshots.getLast(), 1);
-    if (!found.faulty().isEmpty()
-        || !found.headCertain()
-        || found.committed() > found.head().slot()) {
-      throw new Backend.CannotRecover(
-          "the log of "
-              + config.node()
-              + " is damaged, and nobody is left to repair it: choose another survivor, or restore"
-              + " a backup");
-    }
-    return new LastSurvivor(files, membership, found.head(), backend.alone(config.node(), found));
+    long second = RecoveryClock.nextSecond();
+    ForcedStart start =
+        ForcedStart.plan(
+            backend, config.node(), membership, files.log(), files.snapshots(), second);
+    return new LastSurvivor(files, membership, start, second);
   }
 
   /** The members until now, as the replica knows them. */
@@ -131,30 +110,23 @@ public final class LastSurvivor implements AutoCloseable {
 
   /** The last entry of its log. */
   public long lastSlot() {
-    return head.slot();
+    return start.head().slot();
   }
 
   /** Consensus time of its last entry, about. */
   public Instant lastWritten() {
-    return Instant.EPOCH.plusNanos(head.timeFloorNanos());
+    return Instant.EPOCH.plusNanos(start.head().timeFloorNanos());
+  }
+
+  /** Returns the number above which indexes, session ids and epochs will continue. */
+  public long continuesAbove() {
+    return start.floor();
   }
 
   /** Makes it the only member. Whoever is to be with it joins anew. Blocks. */
   public void goOnAlone() {
-    // First this: without the rest, it finds no majority, and nobody is harmed.
-    membership.goOnAlone(alone.configuration(), new SecureRandom().nextLong() | 1);
-    files
-        .log()
-        .write(
-            List.of(
-                new DurableWrite(
-                    head.slot() + 1,
-                    alone.hardState(),
-                    List.of(),
-                    0,
-                    null,
-                    List.of(alone.configuration()),
-                    alone.configuration().slot())));
+    RecoveryClock.await(second);
+    start.carryOut(new SecureRandom().nextLong() | 1);
   }
 
   /** Frees the files. */

@@ -10,13 +10,12 @@ import com.google.inject.TypeLiteral;
 import com.typesafe.config.Config;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.RestoredSnapshot;
-import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Numbering;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.members.RestoredMembers;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.recovery.RestoredStart;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -39,9 +38,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,23 +50,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a backup becomes a new group, see {@link Backups#planRestore}.
  *
- * <p>The log of the new group goes on behind the backup's last entry. Indices and epochs go on
- * higher up: as if the old group had gone on until now, faster than any does. So nothing that the
- * old group has numbered since the backup is numbered so again, nor by a group that was restored
- * from it before.
+ * <p>The log of the new group continues after the backup's last entry. Indexes and epochs continue
+ * above a floor that follows from the time of the restore, so that no number of the old group is
+ * used again, nor one of a group that was recovered earlier.
  */
 public final class RestorePlan {
-  private static final long COMMANDS_A_SECOND = 1_000_000;
-  private static final long EPOCHS_A_SECOND = 10;
-
-  /** By how much the clocks of the backup and the restore may differ. */
-  private static final long CLOCKS_SECONDS = 3600;
-
   private final BackupPlugin.Place place;
   private final String name;
   private final String from;
   private final BackupManifest manifest;
-  private final long restore;
+  private final RestoredStart start;
   private final SortedMap<NodeId, QuorateConfig> here;
   private final List<NodeId> elsewhere;
   private final QuorateConfig group;
@@ -90,7 +80,10 @@ public final class RestorePlan {
     this.name = name;
     this.from = from;
     this.manifest = manifest;
-    this.restore = restore;
+    long floor =
+        Numbering.floor(
+            restore, manifest.taken().getEpochSecond(), manifest.epoch(), manifest.index());
+    this.start = new RestoredStart(group.group(), restore, floor);
     this.here = here;
     this.elsewhere = elsewhere;
     this.group = group;
@@ -114,6 +107,13 @@ public final class RestorePlan {
       Optional<NodeId> node,
       OptionalLong restore)
       throws IOException {
+    long given = restore.orElse(0);
+    if (given < 0 || given > Numbering.SECOND_MAX) {
+      throw new ConfigurationException(
+          "the number of a restore is its time in seconds since 1970, but was "
+              + given
+              + ": pass the number that was printed for the first member");
+    }
     QuorateConfig group =
         node.isPresent()
             ? new ConfigReader(config).node(node.get())
@@ -135,7 +135,7 @@ public final class RestorePlan {
             name,
             from,
             manifest,
-            restore.orElse(Instant.now().getEpochSecond()),
+            restore.orElseGet(RecoveryClock::nextSecond),
             here,
             elsewhere,
             group);
@@ -220,21 +220,17 @@ public final class RestorePlan {
 
   /** Number of this restore: all members of a group must be prepared under the same. */
   public long restore() {
-    return restore;
+    return start.restore();
   }
 
   /** The new group's epochs are above this. */
   public long epoch() {
-    return manifest.epoch() + EPOCHS_A_SECOND * seconds();
+    return start.floor();
   }
 
   /** The new group's commands have indices above this. */
   public long index() {
-    return manifest.index() + COMMANDS_A_SECOND * seconds();
-  }
-
-  private long seconds() {
-    return Math.max(0, restore - manifest.taken().getEpochSecond()) + CLOCKS_SECONDS;
+    return start.floor();
   }
 
   /** Members that are prepared here, each with its folder; none if the log is shared. */
@@ -260,7 +256,9 @@ public final class RestorePlan {
   public void carryOut(BackupProgress progress) throws IOException {
     try (BackupStore store = place.open()) {
       SnapshotHeader header = header(store);
-      GroupSeed seed = new GroupSeed(draft(header), epoch(), out -> copy(store, out, progress));
+      GroupSeed seed =
+          new GroupSeed(start.draft(header), epoch(), out -> copy(store, out, progress));
+      RecoveryClock.await(start.restore());
       SharedLog shared = log;
       if (shared != null) {
         shared.found(group(), List.copyOf(group.members().keySet()), seed);
@@ -273,20 +271,6 @@ public final class RestorePlan {
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }
-  }
-
-  /** The old header with the new group's name, and without the old one's members. */
-  private SnapshotHeader begun(SnapshotHeader old) {
-    return new SnapshotHeader(
-        group(),
-        old.stateMachine(),
-        old.version(),
-        old.slot(),
-        old.epoch(),
-        old.hash(),
-        index(),
-        old.timeFloorNanos(),
-        new byte[0]);
   }
 
   private SnapshotHeader header(BackupStore store) throws IOException {
@@ -305,33 +289,13 @@ public final class RestorePlan {
     }
   }
 
-  private SnapshotRef draft(SnapshotHeader old) {
-    SnapshotHeader header = begun(old);
-    HexFormat hex = HexFormat.of();
-    return new SnapshotRef(
-        hex.toHexDigits(header.slot())
-            + "-"
-            + hex.toHexDigits(header.epoch())
-            + "-restored-"
-            + Long.toHexString(restore),
-        header.slot(),
-        header.epoch(),
-        header.hash(),
-        header.lastIndex(),
-        header.timeFloorNanos(),
-        header.configuration(),
-        0,
-        new byte[0]);
-  }
-
   private void copy(BackupStore store, OutputStream out, BackupProgress progress)
       throws IOException {
     try (InputStream in = store.content(name)) {
       CheckedContent content =
           new CheckedContent(from, in, manifest.sizeBytes(), manifest.sha256(), progress);
       try {
-        SnapshotInput snapshot = new SnapshotInput(content);
-        RestoredSnapshot.copy(snapshot, begun(snapshot.header()), out);
+        start.copy(content, out);
       } catch (CorruptSnapshot e) {
         content.prove(); // a wrong checksum is the clearer error
         throw e;
@@ -361,18 +325,11 @@ public final class RestorePlan {
         backend.name(),
         files -> {
           SnapshotRef saved = files.snapshots().save(draft, state);
-          long token = files.log().recover(null, 1).head().slot() + 1;
-          files
-              .log()
-              .write(List.of(new DurableWrite(token, hardState, 0, saved.base(), List.of())));
+          RestoredStart.writeLog(files.log(), saved, hardState);
           SmallFile record = files.members();
           if (record != null) {
-            RestoredMembers.write(
-                record,
-                config.node(),
-                List.copyOf(config.members().keySet()),
-                restore,
-                manifest.sha256());
+            start.writeMembers(
+                record, config.node(), List.copyOf(config.members().keySet()), manifest.sha256());
           }
           prepare(
               replicas.subList(1, replicas.size()),

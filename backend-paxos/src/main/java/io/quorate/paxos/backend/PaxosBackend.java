@@ -73,12 +73,17 @@ public final class PaxosBackend implements Backend {
     return new HardState(epoch, null, Memory.WHOLE, List.of(), List.of()).encode();
   }
 
-  /** As if this replica had won one more ballot, with nobody's promise but its own. */
   @Override
   public Alone alone(NodeId self, DurableState found) {
+    return alone(self, found, 0);
+  }
+
+  /** As if this replica had won one more ballot, with nobody's promise but its own. */
+  @Override
+  public Alone alone(NodeId self, DurableState found, long epoch) {
     byte[] hardState = found.hardState();
     long promised = hardState == null ? 0 : HardState.decode(hardState).promised();
-    long ballot = Math.max(promised, found.head().epoch()) + 1;
+    long ballot = Math.max(epoch, Math.max(promised, found.head().epoch())) + 1;
     Configuration only = Configuration.ofVoters(List.of(self));
     return new Alone(
         found.head().configure(ballot, only.encode()),

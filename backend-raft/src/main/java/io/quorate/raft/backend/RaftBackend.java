@@ -62,12 +62,17 @@ public final class RaftBackend implements Backend {
     return new HardState(epoch, null).encode();
   }
 
-  /** As if this replica had been elected once more, by nobody but itself. */
   @Override
   public Alone alone(NodeId self, DurableState found) {
+    return alone(self, found, 0);
+  }
+
+  /** As if this replica had been elected once more, by nobody but itself. */
+  @Override
+  public Alone alone(NodeId self, DurableState found, long epoch) {
     byte[] hardState = found.hardState();
     long voted = hardState == null ? 0 : HardState.decode(hardState).term();
-    long term = Math.max(voted, found.head().epoch()) + 1;
+    long term = Math.max(epoch, Math.max(voted, found.head().epoch())) + 1;
     Configuration only = Configuration.ofVoters(List.of(self));
     return new Alone(
         found.head().configure(term, only.encode()), new HardState(term, self).encode());

@@ -64,10 +64,18 @@ public final class VsrBackend implements Backend {
     return Superblock.LOST.encode();
   }
 
-  /** As after a crash in a view change: the log is that of the view in which its last op was. */
+  /**
+   * As after a crash in a view change: the log is that of the view in which its last op was. The
+   * founders' term follows from the view, see {@link Group#inTermOf}.
+   */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
-    return new Superblock(epoch, base.epoch(), false, null).encode();
+    return new Superblock(epoch + 1, base.epoch(), false, null).encode();
+  }
+
+  @Override
+  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
+    return alone(self, found, 0);
   }
 
   /**
@@ -75,7 +83,7 @@ public final class VsrBackend implements Backend {
    * its own first view.
    */
   @Override
-  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
+  public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     try {
       Quorums unused = quorums(1);
     } catch (IllegalArgumentException e) {
@@ -85,7 +93,9 @@ public final class VsrBackend implements Backend {
     Superblock before = hardState == null ? Superblock.NONE : Superblock.decode(hardState);
     long lastView = Math.max(before.lastNormalView(), found.head().epoch());
     Configuration only = Configuration.ofVoters(List.of(self));
-    long first = Group.firstViewOf(only, self, Math.max(before.view(), lastView));
+    // The only member leads every view, so it can start directly above a later epoch.
+    long next = Group.firstViewOf(only, self, Math.max(before.view(), lastView));
+    long first = Math.max(next, epoch + 1);
     return new Alone(
         found.head().configure(lastView, only.from(first).encode()),
         new Superblock(first, lastView, false, null).encode());

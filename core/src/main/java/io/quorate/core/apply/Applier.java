@@ -13,6 +13,7 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.Numbering;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * What is applied was made durable before, by the log; nothing here is written to disk.
  *
  * <p>Invariants: the entry at {@link #appliedSlot()} has H = {@link #appliedHash()}; {@link
- * #appliedIndex()} counts the records of all entries up to it, refused ones included.
+ * #appliedIndex()} counts the records of all entries up to it, refused ones included, and jumps
+ * where the group was recovered ({@link Numbering}).
  *
  * <p>After an {@link Error} of the state machine, an {@link InvariantViolation} or a {@link
  * #restore} that failed within the state machine, the state may be half of something: every further
@@ -251,6 +253,10 @@ public final class Applier {
     broken = true;
     internal.begin(entry);
     verify(entry);
+    if (entry.firstIndex() != appliedIndex + 1) {
+      // A forced recovery cut the history here. Watchers may have seen events that are now undone.
+      events.restart(entry.firstIndex() - 1);
+    }
     switch (entry.kind()) {
       case COMMANDS -> applyCommands(entry, replies);
       case TAKEOVER -> sessions.grace(entry.timeNanos());
@@ -386,7 +392,11 @@ public final class Applier {
     Check.that(
         entry.epoch() >= appliedEpoch, "epoch of %s is below the last, %s", entry, appliedEpoch);
     Check.that(
-        entry.firstIndex() == appliedIndex + 1, "%s does not follow index %s", entry, appliedIndex);
+        entry.firstIndex() == appliedIndex + 1
+            || Numbering.isJump(appliedIndex, entry.firstIndex()),
+        "%s does not follow index %s",
+        entry,
+        appliedIndex);
     Check.that(
         entry.timeNanos() >= timeFloorNanos, "time of %s is below %s", entry, timeFloorNanos);
     try {

@@ -10,6 +10,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
+import io.quorate.core.log.Numbering;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
@@ -233,17 +234,22 @@ final class EventWatch implements Watch {
     pauseUntilNanos = now + backoff.next();
     if (without.containsAll(nodes)
         || !without.isEmpty() && now - withoutSinceNanos > 2 * attemptNanos) {
-      end(
-          firstIndex == Long.MAX_VALUE
-              ? new ReadRefused(unsupported)
-              : new EventsGone(
-                  "events from index "
-                      + next.index()
-                      + " on are no longer kept, those from "
-                      + firstIndex
-                      + " on are: read the state, and watch from the index after it",
-                  firstIndex));
+      end(firstIndex == Long.MAX_VALUE ? new ReadRefused(unsupported) : gone());
     }
+  }
+
+  private EventsGone gone() {
+    String what =
+        Numbering.isJump(next.index() - 1, firstIndex)
+            ? "a restore or a forced recovery cut the history, and events before index "
+                + firstIndex
+                + " may have been undone"
+            : "events from index "
+                + next.index()
+                + " on are no longer kept, those from "
+                + firstIndex
+                + " on are";
+    return new EventsGone(what + ": read the state, and watch from the index after it", firstIndex);
   }
 
   /** Ends the watch, unless it has ended, and wakes whoever waits. */

@@ -80,7 +80,7 @@ public final class EventRing {
     return (int) (number & (events.length - 1));
   }
 
-  /** The state is that of a snapshot now, which has no events. */
+  /** Drops all events: the state is that of a snapshot now, or a recovery has cut the history. */
   public void restart(long appliedIndex) {
     Arrays.fill(events, null);
     first = next;

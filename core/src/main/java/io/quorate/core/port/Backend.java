@@ -105,6 +105,15 @@ public interface Backend {
   }
 
   /**
+   * Like {@link #alone(NodeId, DurableState)}, but the group continues in epochs above {@code
+   * epoch}, which the lost members may have reached. The default ignores {@code epoch}: override it
+   * if epochs are to be fencing tokens across a forced recovery.
+   */
+  default Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
+    return alone(self, found);
+  }
+
+  /**
    * The members of the group, ascending, as the log names them.
    *
    * @param configuration body of the last configuration entry; empty if there is none

@@ -4,6 +4,7 @@ package io.quorate.vsr.protocol.group;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,6 +102,22 @@ public final class Group {
   /** Whether a view is of an earlier (−1), of this (0) or of a later (1) configuration. */
   public int compareTerm(long view) {
     return Long.compare(view / VIEWS, configuration.firstEpoch() / VIEWS);
+  }
+
+  /**
+   * Places the founding voters in the term of a replica's own view. They normally decide in the
+   * first term, but a group that is restored from a backup starts in a later one, and its log does
+   * not name that term. A replica enters only views of its own configuration's term, so the view
+   * does. The result has a slot above 0, so that replicas without a view can be told.
+   *
+   * @return {@code members} itself if the voters have changed, or the view is in the first term
+   */
+  public static GroupView inTermOf(long view, GroupView members) {
+    Configuration known = members.configuration();
+    if (view < VIEWS || known.firstEpoch() != 0 || known.members().isEmpty()) {
+      return members;
+    }
+    return new GroupView(Math.max(1, members.slot()), known.from(view - view % VIEWS));
   }
 
   /** The first view in which these voters decide, {@code primary} being the first of them. */

@@ -21,6 +21,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.protocol.group.Group;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,8 @@ public final class VsrLog {
   public GroupView members() {
     GroupView here = configurations().at(Math.min(everCommitted(), last()));
     GroupView elsewhere = told;
-    return elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here;
+    return Group.inTermOf(
+        view, elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here);
   }
 
   /** Whether a damaged op names members that this replica has not read. */
