@@ -7,6 +7,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
+import io.quorate.core.log.Numbering;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Change;
@@ -384,32 +385,43 @@ final class KvCommands implements Runnable {
           Changes changes = store.changes(prefix, seen, ask, reads.consistency()).join();
           if (changes.lost()) {
             shared.complain(
-                "changes after revision " + seen + " are no longer kept; scan, then watch again");
+                "changes after revision "
+                    + seen
+                    + " are no longer kept, or a recovery has cut the history before it; scan, then"
+                    + " watch again");
             return 1;
           }
           changes.changes().forEach(this::print);
           seen = changes.upTo();
-          if (changes.changes().isEmpty()) {
-            follow(client.log());
-          } else {
+          if (!changes.changes().isEmpty()) {
             patience = every; // no event had told of them
+          } else if (!follow(client.log())) {
+            shared.complain(
+                "a recovery has cut the history, and changes up to revision "
+                    + seen
+                    + " may have been undone; scan, then watch again");
+            return 1;
           }
         }
         return 0;
       }
     }
 
-    /** Prints what the group tells, until it has nothing to tell for a while, or not all of it. */
-    private void follow(ReplicatedLog log) throws InterruptedException {
+    /**
+     * Prints events until none comes for a while, or some are missing.
+     *
+     * @return false if a restore or a forced recovery has cut the history
+     */
+    private boolean follow(ReplicatedLog log) throws InterruptedException {
       if (!tells) {
         TimeUnit.NANOSECONDS.sleep(every.toNanos());
-        return;
+        return true;
       }
       try (var watch = log.watch(seen + 1)) {
         while (left > 0) {
           Event event = watch.next(patience);
           if (event == null) {
-            return;
+            return true;
           }
           Change change = Change.of(event);
           seen = change.revision();
@@ -419,10 +431,11 @@ final class KvCommands implements Runnable {
           }
         }
       } catch (EventsGone e) {
-        // the store remembers more of them
+        return !Numbering.isJump(seen, e.firstIndex()); // else the store remembers more of them
       } catch (ReadRefused e) {
         tells = false;
       }
+      return true;
     }
 
     private long latest(KvClient store) {

@@ -13,6 +13,9 @@ final class ChangeHistory {
   static final int CHANGES_MAX = 8192;
   static final long CHARACTERS_MAX = 4L << 20;
 
+  /** A recovery skips about a million indexes for each second since the one before. */
+  private static final long SKIPPED_MIN = 500_000;
+
   private final ArrayDeque<Change> changes = new ArrayDeque<>();
   private long characters;
 
@@ -33,10 +36,11 @@ final class ChangeHistory {
    * Changes after {@code since}.
    *
    * @param last revision of the last command that the store has applied
+   * @param index of the last command of any kind that the replica has applied
    */
-  Changes since(String prefix, long since, int limit, long last) {
+  Changes since(String prefix, long since, int limit, long last, long index) {
     List<Change> found = new ArrayList<>();
-    long upTo = Math.max(since, last);
+    long upTo = Math.max(since, index);
     for (Change change : changes) {
       if (change.revision() > since && change.key().startsWith(prefix)) {
         if (found.size() == limit) {
@@ -46,7 +50,23 @@ final class ChangeHistory {
         found.add(change);
       }
     }
-    return new Changes(found, upTo, last, since < forgotten);
+    return new Changes(found, upTo, last, since < forgotten || isUndone(since, last, index));
+  }
+
+  /**
+   * Returns true if a position is among the indexes that a restore or a forced recovery has
+   * skipped: it is no revision of this store, and the next one is far away.
+   */
+  private boolean isUndone(long position, long last, long index) {
+    if (position == forgotten || position == last) {
+      return false;
+    }
+    for (Change change : changes) {
+      if (change.revision() >= position) {
+        return change.revision() - position >= SKIPPED_MIN;
+      }
+    }
+    return index - position >= SKIPPED_MIN;
   }
 
   /** Everything that is kept, oldest first. */

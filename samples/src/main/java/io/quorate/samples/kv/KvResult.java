@@ -54,7 +54,8 @@ public sealed interface KvResult {
    *
    * @param upTo ask for changes since this revision next
    * @param last revision of the last command that the answering replica has applied
-   * @param lost changes after the revision asked for are no longer kept: read the keys anew
+   * @param lost changes after the revision asked for are no longer kept, or a recovery has undone
+   *     that revision: read the keys anew
    */
   record Changes(List<Change> changes, long upTo, long last, boolean lost) implements KvResult {}
 

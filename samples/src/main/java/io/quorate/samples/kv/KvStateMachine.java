@@ -4,6 +4,7 @@ package io.quorate.samples.kv;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.Codec;
+import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.samples.kv.KvResult.Change;
@@ -190,6 +191,15 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
 
   @Override
   public KvResult queryTyped(KvQuery query) {
+    return answer(query, revision);
+  }
+
+  @Override
+  public KvResult queryTyped(KvQuery query, QueryContext context) {
+    return answer(query, Math.max(revision, context.index()));
+  }
+
+  private KvResult answer(KvQuery query, long index) {
     return switch (query) {
       case KvQuery.Get get -> new KvResult.Found(find(get.key()));
       case KvQuery.Scan scan -> scan(scan);
@@ -198,7 +208,8 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
               changes.prefix(),
               changes.since(),
               Math.clamp(changes.limit(), 1, ANSWER_ITEMS_MAX),
-              revision);
+              revision,
+              index);
       case KvQuery.LoadProgress progress -> {
         Load load = loads.get(progress.load());
         yield new KvResult.Progress(load == null ? 0 : load.lines());
