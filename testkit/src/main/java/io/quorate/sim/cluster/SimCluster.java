@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group of replicas in a world: the machines, the network between them, and the oracle. */
@@ -47,6 +49,7 @@ public final class SimCluster {
   private Consumer<NodeId> heldUp = node -> {};
   private @Nullable Receiver receiver;
   private boolean changes;
+  private long clockStepNanos;
   private final TreeMap<NodeId, SimDisk> disks = new TreeMap<>();
 
   /**
@@ -97,7 +100,13 @@ public final class SimCluster {
     SimRandom random = world.random("clock/" + owner);
     long ppm = random.between(-options.clockPpmMax(), options.clockPpmMax());
     long offset = random.between(-options.clockOffsetMaxNanos(), options.clockOffsetMaxNanos());
-    return new SimClock(world, random.between(1, 1L << 40), offset, ppm);
+    return new SimClock(world, random.between(1, 1L << 40), offset + clockStepNanos, ppm);
+  }
+
+  /** Sets the wall clocks of all machines forward, including those that join later. */
+  public void stepClocks(long nanos) {
+    clockStepNanos += nanos;
+    nodes.values().forEach(node -> node.clock().step(nanos));
   }
 
   /** Starts all replicas, one after the other within a few milliseconds. */
@@ -292,12 +301,22 @@ public final class SimCluster {
     return client(name, clientOptions, List.of());
   }
 
+  /** A client that outlives groups: each call goes to the group that is current at that time. */
+  public static LogClient clientOf(
+      Supplier<SimCluster> current, String name, ClientOptions clientOptions) {
+    return current.get().client(name, clientOptions, new CurrentGroup(current, name));
+  }
+
   /** The same for a client that knows some of the replicas only; none: all. */
   public LogClient client(String name, ClientOptions clientOptions, List<NodeId> known) {
+    return client(name, clientOptions, new SimConnections(this, name, known));
+  }
+
+  private LogClient client(String name, ClientOptions clientOptions, GatewayDirectory directory) {
     SimClock clock = newClock(name);
     VirtualHost host = new VirtualHost(world, clock, new ClientMachine(name));
     return LogClient.start(
-        new SimConnections(this, name, known),
+        directory,
         clock,
         host,
         clientOptions.withCallbacks(ClientOptions.DIRECT), // there is only the event queue
@@ -338,7 +357,8 @@ public final class SimCluster {
     return nodes.values().stream().mapToLong(SimNode::oldestOpenCallNanos).min().orElse(0);
   }
 
-  GroupId group() {
+  /** Returns the name of the group. */
+  public GroupId group() {
     return GROUP;
   }
 
@@ -347,7 +367,8 @@ public final class SimCluster {
     return backend.name();
   }
 
-  Backend backend() {
+  /** Returns the protocol as all replicas run it. */
+  public Backend backend() {
     return backend;
   }
 

@@ -72,6 +72,20 @@ public final class Oracle {
     this.disks = disks;
   }
 
+  /**
+   * Starts with the log of the group from which this one was recovered.
+   *
+   * @param log all entries from slot 1 on, including those that a snapshot covers
+   * @param lastIndex the index after which commands continue
+   */
+  public void inherit(List<Entry> log, long lastIndex) {
+    for (Entry entry : log) {
+      committed.add(entry);
+      committedIn.add(entry.epoch());
+    }
+    committedIndex = lastIndex;
+  }
+
   /** Who tells of the protocol in its own words. */
   public void tellBy(List<? extends ProtocolInvariant> protocol) {
     words = protocol;

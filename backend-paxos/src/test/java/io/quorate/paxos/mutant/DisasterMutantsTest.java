@@ -1,0 +1,30 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.mutant;
+
+import io.quorate.paxos.world.PaxosWorlds;
+import io.quorate.sim.contract.Disasters;
+import io.quorate.sim.mutant.DisasterMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Random histories of disasters find each mistake in a recovery. */
+@Tag("full")
+final class DisasterMutantsTest implements MutantSuite {
+
+  static final class Histories implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return Disasters.run(PaxosWorlds.swarm(), null, seed).failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return DisasterMutants.foundBy(Histories.class);
+  }
+}

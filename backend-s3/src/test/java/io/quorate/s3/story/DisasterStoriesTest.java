@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.story;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.backup.RestoredRoot;
+import io.quorate.s3.world.S3Worlds;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.contract.DisasterStories;
+import io.quorate.sim.contract.Disasters;
+import io.quorate.sim.memory.MemoryObjectStore;
+import io.quorate.sim.objectstore.SimBucket;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Restores into a bucket, with options drawn from the seed. */
+public final class DisasterStoriesTest implements DisasterStories {
+  /** Without the rules of the bucket, which follow a log from its first slot. */
+  @Override
+  public SimBackend backend() {
+    SimBackend swarm = S3Worlds.swarm();
+    return new SimBackend(swarm.name(), swarm.create(), swarm.traits(), List::of);
+  }
+
+  /** The restore blocks, so it writes to memory, and the objects are copied from there. */
+  @Override
+  public Disasters.BucketRestore bucketRestore() {
+    return (group, draft, epoch, state) -> {
+      SimBucket bucket = Objects.requireNonNull(group.bucket());
+      try (ObjectStore store = new MemoryObjectStore.Bucket().open()) {
+        new RestoredRoot(store, "", group.group())
+            .found(group.members().getFirst(), new GroupSeed(draft, epoch, state), 1 << 10);
+        var all = (ObjectResult.Listed) call(store, new ObjectRequest.List("", null));
+        for (ObjectResult.Item item : all.items()) {
+          var found = (ObjectResult.Found) call(store, new ObjectRequest.Get(item.key(), null));
+          bucket.plant(item.key(), found.bytes());
+        }
+      }
+    };
+  }
+
+  private static ObjectResult call(ObjectStore store, ObjectRequest request) {
+    CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
+    store.submit(request, Long.MAX_VALUE, answer::complete);
+    return answer.join();
+  }
+}

@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.mutant;
+
+import io.quorate.sim.contract.Disasters;
+import io.quorate.sim.mutant.DisasterMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.world.VsrWorlds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Random histories of disasters find each mistake in a recovery. */
+@Tag("full")
+final class DisasterMutantsTest implements MutantSuite {
+
+  static final class Histories implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return Disasters.run(VsrWorlds.swarm(), null, seed).failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    List<MutantCase> all = new ArrayList<>(DisasterMutants.foundBy(Histories.class));
+    all.add(
+        new MutantCase(
+            SourceMutant.named("keep the founders of a restored group in the first term")
+                .replace("backend-vsr", Group.class, "if (view < VIEWS ||", "if (true ||"),
+            new MutantCase.Worlds(Histories.class, 1, 10),
+            "not within"));
+    return all;
+  }
+}

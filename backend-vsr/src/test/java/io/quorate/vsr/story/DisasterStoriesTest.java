@@ -1,0 +1,15 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.story;
+
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.contract.DisasterStories;
+import io.quorate.vsr.world.VsrWorlds;
+
+/** Restores and forced recoveries, with options drawn from the seed. */
+public final class DisasterStoriesTest implements DisasterStories {
+  @Override
+  public SimBackend backend() {
+    return VsrWorlds.swarm();
+  }
+}

@@ -1,0 +1,37 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.cluster.SimBackend;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Restores and forced recoveries with clients that outlive them, see {@link Disasters}. A test
+ * class of a backend names the backend; JUnit runs the rest.
+ */
+public interface DisasterStories {
+
+  /** Returns the backend under test. */
+  SimBackend backend();
+
+  /** Returns how a group is restored into a bucket; null if the log is on the replicas' disks. */
+  default Disasters.@Nullable BucketRestore bucketRestore() {
+    return null;
+  }
+
+  /** Runs a few seeds, or as many as {@code -Dquorate.disasters} says. */
+  @Test
+  default void noTokenIsReusedAndNoLaterWriteIsLost() {
+    long recoveries = 0;
+    for (long seed = 1; seed <= Long.getLong("quorate.disasters", 3); seed++) {
+      var world = Disasters.run(backend(), bucketRestore(), seed);
+      assertThat(world.failure()).as("seed %s", seed).isNull();
+      recoveries +=
+          world.coverage().count("disaster.force") + world.coverage().count("disaster.restore");
+    }
+    assertThat(recoveries).isPositive();
+  }
+}

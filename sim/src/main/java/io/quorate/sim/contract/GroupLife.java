@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/** What happens to a group between two {@link Disasters}: crashes, lost disks, new members. */
+final class GroupLife {
+  private static final long SECOND = 1_000_000_000;
+  private static final int WAIT_SECONDS_MAX = 60;
+
+  /** Ends a history in which an invariant was violated, or the group made no progress. */
+  static final class Failed extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Failed(String message) {
+      super(message);
+    }
+  }
+
+  private final SimCluster group;
+  private final World world;
+  private final SimRandom random;
+
+  GroupLife(SimCluster group, SimRandom random) {
+    this.group = group;
+    this.world = group.world();
+    this.random = random;
+  }
+
+  void run(long nanos) {
+    world.runUntil(world.now() + nanos);
+    until(() -> true, "time passes");
+  }
+
+  void until(BooleanSupplier condition, String what) {
+    if (!world.runUntil(condition, world.now() + WAIT_SECONDS_MAX * SECOND)) {
+      throw new Failed("not within " + WAIT_SECONDS_MAX + " s: " + what);
+    }
+  }
+
+  SimNode leader() {
+    until(() -> group.leader() != null, "a replica leads");
+    return Objects.requireNonNull(group.leader());
+  }
+
+  List<NodeId> voters() {
+    Configuration members = group.oracle().configurationOf(leader().id());
+    return members == null || group.bucket() != null ? group.members() : members.voters();
+  }
+
+  /** Has the leader take a snapshot, and returns it. */
+  SimNode snapshot() {
+    SimNode node = leader();
+    node.order(new AdminCommand.TakeSnapshot());
+    run(SECOND / 10);
+    until(() -> !node.disk().snapshotSlots().isEmpty(), node.id() + " has a snapshot");
+    return node;
+  }
+
+  /** Cuts off one replica together with the first writer; the other writers stay with the rest. */
+  void split(SimNode alone) {
+    for (SimNode other : group.nodes()) {
+      if (!other.equals(alone)) {
+        cut(alone.id().value(), other.id().value());
+        cut(DisasterClients.WRITERS.getFirst(), other.id().value());
+      }
+    }
+    DisasterClients.WRITERS.stream().skip(1).forEach(name -> cut(name, alone.id().value()));
+  }
+
+  private void cut(String one, String other) {
+    group.network().link(one, other).cut();
+    group.network().link(other, one).cut();
+  }
+
+  /** Lets one random thing happen, and waits until the group has recovered from it. */
+  void step() {
+    List<NodeId> voters = voters();
+    SimNode node = group.node(random.pick(voters));
+    int dice = group.bucket() != null ? 0 : random.below(4);
+    if (dice > 0 && voters.size() < 3) {
+      NodeId added = group.nextName();
+      change(new MemberChange.Add(added, added + ":1", false), added, voters.size() + 1);
+    } else if (dice > 1) {
+      NodeId added = group.nextName();
+      change(new MemberChange.Replace(node.id(), added, added + ":1"), added, voters.size());
+    } else if (dice == 1 && voters.equals(group.members())) {
+      node.loseDisk();
+      node.start();
+    } else {
+      SimNode leader = leader();
+      leader.crash();
+      run(random.below(1_000_000_000));
+      leader.start();
+    }
+    run(random.below(500_000_000));
+    leader();
+    List<NodeId> now = voters();
+    until(() -> now.stream().map(group::node).allMatch(GroupLife::serves), "all voters follow");
+  }
+
+  private static boolean serves(SimNode node) {
+    ReplicaStatus status = node.status();
+    return status != null && status.leader() != null && status.role() != Role.RECOVERING;
+  }
+
+  /** Takes more than a second, as the numbering assumes for a change of VSR's voters. */
+  private void change(MemberChange change, NodeId added, int size) {
+    world.coverage().hit("disaster.members changed");
+    group.join(added);
+    for (int seconds = 0; !voters().contains(added) || voters().size() != size; seconds++) {
+      if (seconds == WAIT_SECONDS_MAX) {
+        throw new Failed("not within " + WAIT_SECONDS_MAX + " s: " + added + " votes");
+      }
+      leader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
+      run(SECOND);
+    }
+  }
+}
