@@ -78,6 +78,17 @@ class BackupCommandsTest {
     assertThat(planned.out()).contains("a of group copy (vsr) would be prepared in ");
     assertThat(folder.resolve("new")).doesNotExist();
 
+    CommandRun behind =
+        run("restore", backup, "--config", config.toString(), "--dry-run", "--restore", "1000");
+    assertThat(behind.err())
+        .startsWith("warning: the time of this recovery (1970-")
+        .hasLineCount(1);
+    assertThat(behind.code()).isZero();
+    CommandRun millis =
+        run("restore", backup, "--config", config.toString(), "--restore", "1800000000000");
+    assertThat(millis.err()).contains("is its time in seconds since 1970").hasLineCount(1);
+    assertThat(millis.code()).isEqualTo(2);
+
     CommandRun restored = run("restore", backup, "--config", config.toString(), "--node", "a");
     assertThat(restored.code()).as(restored.err()).isZero();
     assertThat(restored.out())

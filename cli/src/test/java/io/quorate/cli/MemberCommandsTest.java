@@ -57,7 +57,7 @@ class MemberCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft {}", "vsr {}"})
+  @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
   void aDeadMemberIsReplacedAndALivingOneRemovedWhileAClientWrites(String backend)
       throws IOException {
     try (RunningGroup group = new RunningGroup(folder, backend);
@@ -100,7 +100,7 @@ class MemberCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft {}", "vsr {}"})
+  @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
   void aLastSurvivorGoesOnAloneAndIsNotDisturbedByThoseOfBefore(String backend) throws IOException {
     try (RunningGroup group = new RunningGroup(folder, backend)) {
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
@@ -136,8 +136,15 @@ class MemberCommandsTest {
 
       List.of(N1, N2, N3).forEach(group::start);
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
-        store.put("key", "new").join();
+        long floor = Json.parse(tried.out()).path("indices_above").asLong();
+        assertThat(store.put("key", "new").join().revision()).isGreaterThan(floor);
+        assertThat(node(group, N1).status().protocol().epoch()).isGreaterThan(floor);
+        assertThat(floor).isGreaterThan(1_700_000_000_000_000L);
       }
+      String n1 = String.valueOf(node(group, N1).config().members().get(N1));
+      CommandRun watch = CommandRun.of("kv", "watch", "--since", "1000", "--connect", n1);
+      assertThat(watch.err()).contains("a recovery has cut the history");
+      assertThat(watch.code()).isEqualTo(1);
       Await.until(
           "the others are a group of their own",
           () -> node(group, N2).status().protocol().leader() != null);

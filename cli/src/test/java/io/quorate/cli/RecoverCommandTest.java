@@ -58,6 +58,7 @@ class RecoverCommandTest {
 """
           raft ¦ 2 ¦ needs a majority of healthy other replicas, and a group of 2 has none
           s3 ¦ 3 ¦ backend = s3 needs no recovery: the store is the state
+          paxos ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
           vsr ¦ 1 ¦ needs 1 healthy other replicas, and a group of 1 has 0
           vsr ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
 """)

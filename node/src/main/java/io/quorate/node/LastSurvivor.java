@@ -22,8 +22,8 @@ import java.util.List;
 /**
  * A replica whose group has lost a majority for good, and that is to go on as a group of one: what
  * it has counts, whatever of it was committed. What others acknowledged and it never got is lost.
- * Those who belonged to the old group are refused by the new one, and refuse it. Indexes and
- * epochs continue above all that the old group can have reached.
+ * Those who belonged to the old group are refused by the new one, and refuse it. Indexes and epochs
+ * continue above all that the old group can have reached.
  *
  * <p>Holds the replica's files until it is closed.
  */

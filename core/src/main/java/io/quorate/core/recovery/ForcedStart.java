@@ -146,7 +146,8 @@ public final class ForcedStart {
     return continued ? null : snapshot;
   }
 
-  private static SortedSet<Long> uncertainSessions(LogStore log, DurableState found, long lastSlot) {
+  private static SortedSet<Long> uncertainSessions(
+      LogStore log, DurableState found, long lastSlot) {
     SortedSet<Long> sessions = new TreeSet<>();
     Slab.Cursor cursor = new Slab.Cursor();
     SnapshotRef snapshot = found.snapshot();

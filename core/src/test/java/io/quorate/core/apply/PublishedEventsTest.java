@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.session.SessionLimits;
 import java.io.ByteArrayInputStream;
@@ -44,6 +45,19 @@ class PublishedEventsTest {
   void eventsHaveTheIndexOfTheirCommand() {
     apply("tell a b", "hello", "tell c");
     assertThat(events(applier, 1)).containsExactly("1.0 a", "1.1 b", "3.0 c");
+  }
+
+  @Test
+  void aForcedRecoveryDropsTheEventsBeforeIt() {
+    apply("tell a");
+    Entry last = log.entries.getLast();
+    applier.apply(
+        Entry.control(EntryKind.TAKEOVER, 2, 1, 5_000_001, log.timeNanos, last.hash(), new byte[0]),
+        null);
+
+    assertThat(applier.appliedIndex()).isEqualTo(5_000_000);
+    assertThat(applier.events().isGone(new Origin(2, 0))).isTrue();
+    assertThat(applier.events().isGone(new Origin(5_000_001, 0))).isFalse();
   }
 
   @Test // as what the command changed does

@@ -101,6 +101,18 @@ class EventWatchTest {
   }
 
   @Test
+  void theErrorNamesARecovery() throws InterruptedException {
+    EventPage cut = new EventPage(true, new Origin(7_000_001, 0), List.of());
+    for (String node : List.of("n1", "n2", "n3")) {
+      lookFor(500);
+      replicas.at(node).takeOne().page(cut);
+    }
+    assertThatThrownBy(this::take)
+        .isInstanceOf(EventsGone.class)
+        .hasMessageContaining("cut the history, and events before index 7000001 may have been");
+  }
+
+  @Test
   void theWatchEndsOnlyWhenNoReplicaHasTheEvents() throws InterruptedException {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().page(new EventPage(true, new Origin(40, 0), List.of()));

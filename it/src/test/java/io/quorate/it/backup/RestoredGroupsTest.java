@@ -32,9 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Groups that are made of backups of others. */
 @Timeout(120)
 class RestoredGroupsTest {
-  /** Each backend after each other one. */
-  private static final List<String> ROUTE =
-      List.of("raft", "vsr", "s3", "raft", "s3", "vsr", "raft");
+  /** Through all backends; {@link BackendPairsTest} has each pair. */
+  private static final List<String> ROUTE = List.of("raft", "vsr", "s3", "paxos", "raft");
 
   @TempDir private Path folder;
 
@@ -80,8 +79,8 @@ class RestoredGroupsTest {
           Await.until(() -> rang(node), () -> TestGroup.diary(node));
           assertThat(TestGroup.diary(node).split(" "))
               .containsOnlyOnce("first", "soon", "never", "mail", "rang")
-              .contains("step0", "step1", "step2", "step3", "step4", "step5", "step6")
-              .hasSize(12);
+              .contains("step0", "step1", "step2", "step3", "step4")
+              .hasSize(10);
         } else {
           backup = folder.resolve("backup" + step).toString();
           BackupManifest manifest = group.backUp(backup);
@@ -99,7 +98,7 @@ class RestoredGroupsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr"})
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
   void membersThatWereNotPreparedTakeNoPart(String backend) throws IOException {
     TestGroup old = TestGroup.of(folder.resolve("old"), "raft", 1, "");
     String backup = folder.resolve("backup").toString();

@@ -49,7 +49,7 @@ class LargeBackupTest {
   private final List<ChildJvm> started = new ArrayList<>();
 
   @ParameterizedTest
-  @CsvSource({"raft, s3", "s3, vsr", "vsr, raft"})
+  @CsvSource({"raft, s3", "s3, vsr", "vsr, paxos", "paxos, raft"})
   void aGibibyteGoesThroughSmallProcesses(String from, String to)
       throws IOException, URISyntaxException {
     String backup = folder.resolve("backup").toString();

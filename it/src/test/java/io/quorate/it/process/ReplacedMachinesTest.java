@@ -28,7 +28,7 @@ class ReplacedMachinesTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"backend = raft", "backend = vsr"})
+  @ValueSource(strings = {"backend = raft", "backend = vsr", "backend = paxos"})
   void nothingIsLostOrDoubledWhileAllMachinesAreReplaced(String backend) throws IOException {
     try (ReplicaGroup group = ReplicaGroup.start(folder, List.of("n1", "n2", "n3"), backend);
         QuorateClient client = group.connect()) {

@@ -46,6 +46,7 @@ class WatchedReplicasTest {
   @ValueSource(
       strings = {
         "backend = vsr",
+        "backend = paxos",
         "backend = s3, s3 { store = folder, folder = objects, snapshot-every-slots = 50 }"
       })
   void soItIsWithOtherBackends(String backend) throws IOException, InterruptedException {

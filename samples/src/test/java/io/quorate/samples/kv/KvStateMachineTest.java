@@ -174,6 +174,20 @@ class KvStateMachineTest {
   }
 
   @Test
+  void aRevisionThatARecoveryHasUndoneIsLost() {
+    apply(new Put("kept", "1"));
+    apply(new Put("kept", "2"));
+    index = 9_000_000; // revisions from 3 on belonged to the lost group
+    apply(new Delete("absent"));
+    apply(new Put("new", "1"));
+
+    assertThat(((Changes) ask(new ChangesSince("", 3, 10))).lost()).isTrue();
+    for (long known : List.of(0L, 1L, 2L, 9_000_001L, 9_000_002L)) {
+      assertThat(((Changes) ask(new ChangesSince("", known, 10))).lost()).as("%s", known).isFalse();
+    }
+  }
+
+  @Test
   void theHistoryIsBoundedInSizeToo() {
     String large = "x".repeat(1 << 20);
     for (int i = 0; i < 10; i++) {

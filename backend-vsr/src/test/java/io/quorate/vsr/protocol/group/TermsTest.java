@@ -1,0 +1,45 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.EpochRuns;
+import io.quorate.core.log.LogBase;
+import io.quorate.vsr.protocol.log.Superblock;
+import io.quorate.vsr.protocol.log.VsrLog;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TermsTest {
+  private static final NodeId SELF = NodeId.of("a");
+  private static final Configuration FOUNDERS =
+      Configuration.ofVoters(List.of(SELF, NodeId.of("b"), NodeId.of("c")));
+
+  @Test // as an earlier release left a group that it restored from a backup of two days
+  void foundersThatStartInALaterTermAcceptItsViews() {
+    VsrLog log = new VsrLog(FOUNDERS, 1 << 20);
+    LogBase base = LogBase.EMPTY;
+    byte[] superblock = new Superblock(1_764_002, 0, false, null).encode();
+    log.restore(
+        new DurableState(superblock, base, new EpochRuns(base), List.of(), List.of(), null, true));
+    Group group = new Group(SELF, log.members().configuration(), n -> Quorums.of(n, 0, 0));
+
+    assertThat(group.compareTerm(1_764_003)).isZero();
+    assertThat(group.compareTerm(2_000_000)).isPositive();
+    assertThat(log.members().slot()).as("replicas without a view can be told").isPositive();
+  }
+
+  @Test
+  void otherMembersAreLeftAsTheyAre() {
+    GroupView founders = new GroupView(0, FOUNDERS);
+    GroupView changed = new GroupView(9, FOUNDERS.from(1_000_002));
+
+    assertThat(Group.inTermOf(999_999, founders)).isEqualTo(founders);
+    assertThat(Group.inTermOf(2_000_000, changed)).isEqualTo(changed);
+  }
+}

@@ -1,0 +1,10 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+class KilledPaxosReplicasTest extends KilledAndDamagedReplicas {
+  @Override
+  String backend() {
+    return "paxos";
+  }
+}
