@@ -20,8 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What backups and restores delete when the store executes a request and does not answer. */
-class LostAnswersTest {
+/** Cleanup after backups and restores when the store executes a request and does not answer. */
+public final class LostAnswersTest {
   private static final byte[] CONTENT = {1, 2, 3};
   private static final byte[] MANIFEST = {'m'};
 
@@ -61,13 +61,14 @@ class LostAnswersTest {
   }
 
   @Test
-  void aBackupThatIsInterruptedDuringItsManifestKeepsItsParts() throws IOException {
+  public void aBackupThatIsInterruptedDuringItsManifestKeepsItsParts() throws IOException {
     BucketBackups faulty =
         new BucketBackups(interrupting(ObjectRequest.Create.class), "s3://b", "");
     assertThatThrownBy(() -> take(faulty, "monday")).isInstanceOf(InterruptedIOException.class);
     clearInterrupt();
 
     assertThat(backups.list()).containsEntry("monday", true);
+    assertThat(keys()).as("manifest and part").hasSize(2);
     assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
   }
 
@@ -111,7 +112,7 @@ class LostAnswersTest {
   }
 
   @Test
-  void aRestoreThatIsInterruptedDuringItsRootKeepsItsSnapshot() throws IOException {
+  public void aRestoreThatIsInterruptedDuringItsRootKeepsItsSnapshot() throws IOException {
     SnapshotRef draft =
         new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
     GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));

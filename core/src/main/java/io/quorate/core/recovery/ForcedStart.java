@@ -218,7 +218,7 @@ public final class ForcedStart {
    */
   public void carryOut(long line) {
     Entry configuration = alone.configuration();
-    // This comes first: without the entries the replica finds no majority, which harms nobody.
+    // This comes first: without the entries the replica finds no majority, which is safe.
     membership.goOnAlone(configuration, line);
     log.write(
         List.of(

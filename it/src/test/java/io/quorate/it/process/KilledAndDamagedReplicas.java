@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,7 +80,8 @@ abstract class KilledAndDamagedReplicas {
 
   private void loadWhileTheLeaderIsKilled(String prefix, int keys) throws IOException {
     Duration gap = LeaderKilled.run(group, client, prefix, keys);
-    System.out.printf("%s, leader killed: no progress for %d ms%n", backend(), gap.toMillis());
+    System.out.printf(
+        Locale.ROOT, "%s, leader killed: no progress for %d ms%n", backend(), gap.toMillis());
     assertThat(gap).as("longest time without progress (target: 2 s)").isLessThan(GAP_MAX);
   }
 

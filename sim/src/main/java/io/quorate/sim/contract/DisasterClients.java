@@ -114,7 +114,9 @@ final class DisasterClients {
 
   private void poll() {
     try {
-      for (Event event; (event = watch.next(Duration.ZERO)) != null; ) {
+      for (Event event = watch.next(Duration.ZERO);
+          event != null;
+          event = watch.next(Duration.ZERO)) {
         Long cut = cuts.ceiling(watchPosition);
         if (cut != null && event.index() > cut) {
           world.fail("a watch continues across the cut at index " + cut + " without an error");

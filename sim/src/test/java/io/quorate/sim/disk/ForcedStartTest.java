@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.sim.recovery;
+package io.quorate.sim.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,9 +26,6 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.recovery.ForcedStart;
-import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.disk.SimLogStore;
-import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;

@@ -1,0 +1,35 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.mutant;
+
+import io.quorate.s3.backup.BucketBackups;
+import io.quorate.s3.backup.LostAnswersTest;
+import io.quorate.s3.backup.RestoredRoot;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+
+/** The tests notice a cleanup that assumes an unanswered request was not executed. */
+@Tag("full")
+final class BackupMutantsTest implements MutantSuite {
+  private static final String SENT = "referenced = true;";
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        MutantCase.story(
+            SourceMutant.named("delete the parts after the manifest was sent")
+                .replace("backend-s3", BucketBackups.class, SENT, ""),
+            LostAnswersTest.class,
+            "aBackupThatIsInterruptedDuringItsManifestKeepsItsParts",
+            "manifest and part"),
+        MutantCase.story(
+            SourceMutant.named("delete the snapshot after the root was sent")
+                .replace("backend-s3", RestoredRoot.class, SENT, ""),
+            LostAnswersTest.class,
+            "aRestoreThatIsInterruptedDuringItsRootKeepsItsSnapshot",
+            "root, manifest and part"));
+  }
+}
