@@ -74,14 +74,17 @@ public final class PaxosBackend implements Backend {
   }
 
   @Override
-  public Alone alone(NodeId self, DurableState found) {
+  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
     return alone(self, found, 0);
   }
 
   /** As if this replica had won one more ballot, with nobody's promise but its own. */
   @Override
-  public Alone alone(NodeId self, DurableState found, long epoch) {
+  public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     byte[] hardState = found.hardState();
+    if (hardState != null && !HardState.decode(hardState).memory().isWhole()) {
+      throw CannotRecover.whileRecovering(self);
+    }
     long promised = hardState == null ? 0 : HardState.decode(hardState).promised();
     long ballot = Math.max(epoch, Math.max(promised, found.head().epoch())) + 1;
     Configuration only = Configuration.ofVoters(List.of(self));

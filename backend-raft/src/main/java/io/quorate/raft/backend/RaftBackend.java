@@ -63,14 +63,17 @@ public final class RaftBackend implements Backend {
   }
 
   @Override
-  public Alone alone(NodeId self, DurableState found) {
+  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
     return alone(self, found, 0);
   }
 
   /** As if this replica had been elected once more, by nobody but itself. */
   @Override
-  public Alone alone(NodeId self, DurableState found, long epoch) {
+  public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     byte[] hardState = found.hardState();
+    if (hardState != null && !HardState.decode(hardState).memory().isWhole()) {
+      throw CannotRecover.whileRecovering(self);
+    }
     long voted = hardState == null ? 0 : HardState.decode(hardState).term();
     long term = Math.max(epoch, Math.max(voted, found.head().epoch())) + 1;
     Configuration only = Configuration.ofVoters(List.of(self));

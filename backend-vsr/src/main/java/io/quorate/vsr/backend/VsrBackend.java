@@ -91,6 +91,9 @@ public final class VsrBackend implements Backend {
     }
     byte[] hardState = found.hardState();
     Superblock before = hardState == null ? Superblock.NONE : Superblock.decode(hardState);
+    if (before.muted()) {
+      throw CannotRecover.whileRecovering(self);
+    }
     long lastView = Math.max(before.lastNormalView(), found.head().epoch());
     Configuration only = Configuration.ofVoters(List.of(self));
     // The only member leads every view, so it can start directly above a later epoch.

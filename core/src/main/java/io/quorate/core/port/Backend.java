@@ -56,6 +56,14 @@ public interface Backend {
   final class CannotRecover extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** Returns the refusal for a survivor whose log may be incomplete or outdated. */
+    public static CannotRecover whileRecovering(NodeId self) {
+      return new CannotRecover(
+          self
+              + " has lost data and has not finished recovering it, so its log cannot be trusted:"
+              + " choose another survivor, or restore a backup");
+    }
+
     /** Says in one sentence why not, and what to do instead. */
     public CannotRecover(String message) {
       super(message);
