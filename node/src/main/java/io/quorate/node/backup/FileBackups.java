@@ -89,15 +89,34 @@ public final class FileBackups implements BackupStore {
     Path file = folder.resolve(name);
     refuseExisting(file);
     try {
-      if (!folder.toString().isEmpty()) {
-        Files.createDirectories(folder);
-      }
+      createDurably(folder.toAbsolutePath());
       Path part = folder.resolve("." + name + "." + UUID.randomUUID() + PART);
       FileDraft draft = new FileDraft(file, part);
-      draft.write(manifest);
+      try {
+        draft.write(manifest);
+      } catch (IOException e) {
+        draft.close();
+        throw e;
+      }
       return draft;
     } catch (IOException e) {
       throw cannotWrite(file, e);
+    }
+  }
+
+  /** A backup in a directory whose own entry is lost in a power failure would be lost, too. */
+  private static void createDurably(Path directory) throws IOException {
+    Path parent = directory.getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDurably(parent);
+      Files.createDirectories(directory);
+      sync(parent);
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 
@@ -222,10 +241,7 @@ public final class FileBackups implements BackupStore {
         out.getFD().sync();
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory =
-            FileChannel.open(folder.toAbsolutePath(), StandardOpenOption.READ)) {
-          directory.force(true);
-        }
+        sync(folder.toAbsolutePath());
         deleteParts(String.valueOf(file.getFileName())); // nobody else can publish them any more
       } catch (IOException e) {
         throw cannotWrite(file, e);
