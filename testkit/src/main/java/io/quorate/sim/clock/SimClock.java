@@ -16,7 +16,9 @@ public final class SimClock implements Clock {
 
   private final World world;
   private final long monotonicOffset;
-  private final long ratePpm;
+  private long ratePpm;
+  private long rateSinceNanos;
+  private long elapsedAtRateChange;
   private long wallOffset;
 
   /**
@@ -42,14 +44,21 @@ public final class SimClock implements Clock {
     wallOffset += nanos;
   }
 
+  /** Makes both clocks run fast by {@code ppm} millionths from now on, or slow if negative. */
+  public void setRate(long ppm) {
+    elapsedAtRateChange = elapsed(world.now());
+    rateSinceNanos = world.now();
+    ratePpm = ppm;
+  }
+
   /** The world's time at which the monotonic clock shows at least {@code monotonicNanos}. */
   public long worldTimeOf(long monotonicNanos) {
     long elapsed = monotonicNanos - monotonicOffset;
-    if (elapsed <= 0) {
-      return 0;
+    if (elapsed <= elapsedAtRateChange) {
+      return rateSinceNanos;
     }
-    long guess =
-        elapsed - elapsed / 1_000_000 * ratePpm - elapsed % 1_000_000 * ratePpm / 1_000_000;
+    long ahead = elapsed - elapsedAtRateChange;
+    long guess = rateSinceNanos + ahead - gain(ahead);
     while (elapsed(guess) < elapsed) {
       guess += Math.max(1, (elapsed - elapsed(guess)) / 2);
     }
@@ -57,8 +66,11 @@ public final class SimClock implements Clock {
   }
 
   private long elapsed(long worldNanos) {
-    return worldNanos
-        + worldNanos / 1_000_000 * ratePpm
-        + worldNanos % 1_000_000 * ratePpm / 1_000_000;
+    long since = worldNanos - rateSinceNanos;
+    return elapsedAtRateChange + since + gain(since);
+  }
+
+  private long gain(long nanos) {
+    return nanos / 1_000_000 * ratePpm + nanos % 1_000_000 * ratePpm / 1_000_000;
   }
 }

@@ -33,6 +33,8 @@ public record Fault(
   /** A script may name these also where they are not on the class path. */
   private static final Set<String> SHIPPED = Set.of("raft", "vsr", "paxos", "s3");
 
+  private static final long DRIFT_PPM_MAX = 250_000;
+
   /** A fault that begins at its time, whatever the protocol. */
   public Fault(
       FaultKind kind, long atNanos, String place, String other, long amount, long forNanos) {
@@ -165,6 +167,10 @@ public record Fault(
     if (kind == FaultKind.WRITE && !place.matches("[1-9][0-9]{0,8}")) {
       throw new IllegalArgumentException(
           "\"" + line + "\" must name a number from 1 to 999999999, as in: at 2s write 7");
+    }
+    if (kind == FaultKind.DRIFT && (amount < -DRIFT_PPM_MAX || amount > DRIFT_PPM_MAX)) {
+      throw new IllegalArgumentException(
+          "\"" + line + "\": the drift must be between -250000 and 250000 parts per million");
     }
     return new Fault(kind, atNanos, place, other, amount, duration, when, "");
   }

@@ -32,7 +32,9 @@ public final class FaultFamilies {
           "old-copy",
           "clock",
           "takeover",
-          "reset");
+          "reset",
+          "election",
+          "drift");
 
   /** Families that only concern protocols whose log is in an object store. */
   public static final List<String> STORE =
@@ -65,6 +67,12 @@ public final class FaultFamilies {
   private static final long SECOND = 1_000_000_000;
   private static final long YEAR = 365 * 86_400 * SECOND;
 
+  /**
+   * Two clocks that are this fast and this slow run apart by just under 1 %, which is the {@code
+   * clock-drift-max-permille} of every drawn configuration.
+   */
+  private static final long DRIFT_PPM_MAX = 4_975;
+
   private FaultFamilies() {}
 
   /**
@@ -81,6 +89,11 @@ public final class FaultFamilies {
       long whole = at / 1_000_000 * 1_000_000;
       if (family.equals("takeover")) {
         faults.addAll(Takeovers.draw(random, nodes, whole));
+      } else if (family.equals("election")) {
+        long duration = random.between(5_000, 20_000) * 1_000_000;
+        long stormSeed = random.between(1, 1 << 30);
+        faults.add(fault(FaultKind.ELECTION_STORM, whole, "-", "-", stormSeed, duration));
+        at += duration;
       } else {
         faults.add(one(family, random, nodes, clients, whole));
       }
@@ -191,6 +204,10 @@ public final class FaultFamilies {
       case "members" ->
           fault(FaultKind.CHANGE_MEMBERS, at, "-", "-", random.between(1, 1 << 30), 0);
       case "reset" -> fault(FaultKind.RESET, at, node, "-", 0, 0);
+      case "drift" -> {
+        long ppm = random.chance(0.8) ? DRIFT_PPM_MAX : random.between(0, DRIFT_PPM_MAX);
+        yield fault(FaultKind.DRIFT, at, node, "-", random.chance(0.5) ? ppm : -ppm, 0);
+      }
       case "clock" -> {
         long jump = micros(random.logBetween(SECOND / 10, 2 * YEAR));
         yield fault(FaultKind.STEP_CLOCK, at, node, "-", random.chance(0.5) ? jump : -jump, 0);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Does to a cluster what a schedule says, when it says so. */
 public final class FaultInjector {
@@ -27,6 +28,7 @@ public final class FaultInjector {
   private final Triggers triggers;
   private final ScriptCalls calls;
   private Strike striking = new Strike("");
+  private @Nullable ElectionStorm storm;
   private boolean stopped;
   private long injected;
 
@@ -72,6 +74,13 @@ public final class FaultInjector {
   public void stop() {
     stopped = true;
     world.tell(TraceKind.FAULT, "world", null, TraceLine.END_OF_FAULTS, 0);
+    heal();
+  }
+
+  private void heal() {
+    if (storm != null) {
+      storm.stop();
+    }
     cluster.heal();
   }
 
@@ -133,7 +142,9 @@ public final class FaultInjector {
       case WRITE -> calls.write(Long.parseLong(fault.place()));
       case READ -> calls.read();
       case STORE_LOSE_ANSWER -> bucket(fault).faults().loseNextAnswer();
-      case HEAL -> cluster.heal();
+      case HEAL -> heal();
+      case ELECTION_STORM -> startStorm(fault);
+      case DRIFT -> each(fault.place(), node -> node.clock().setRate(fault.amount()));
       case STORE_OUTAGE,
           STORE_CUT,
           STORE_SLOW,
@@ -156,6 +167,39 @@ public final class FaultInjector {
             });
       }
     }
+  }
+
+  private void startStorm(Fault fault) {
+    if (storm != null) {
+      storm.stop();
+    }
+    storm = new ElectionStorm(world, cluster, new SimRandom(fault.amount()), new StormRestarts());
+    storm.start();
+    later(fault, storm::stop);
+  }
+
+  private final class StormRestarts implements Restarts {
+    @Override
+    public boolean reserveDisk(SimNode node) {
+      return (cluster.oracle().traits().repairs() || cluster.bucket() != null) && expend(node);
+    }
+
+    @Override
+    public void restart(SimNode node) {
+      FaultKind kind = reserveDisk(node) ? FaultKind.LOSE_DISK : FaultKind.CRASH;
+      strike(new Fault(kind, world.now(), node.id().value(), "-", 0, 1_000_000));
+    }
+  }
+
+  /** Reserves a disk for permanent damage; returns false if the group might not survive that. */
+  private boolean expend(SimNode node) {
+    return hasMajorityQuorums() && cluster.expend(node.id());
+  }
+
+  /** The cluster allows damage to a minority of the disks, which only majority quorums survive. */
+  private boolean hasMajorityQuorums() {
+    int quorum = cluster.oracle().traits().committedOnDisks();
+    return quorum == 0 || quorum == cluster.members().size() / 2 + 1;
   }
 
   private SimBucket bucket(Fault fault) {
@@ -366,7 +410,7 @@ public final class FaultInjector {
   }
 
   private void damage(Fault fault, SimNode node) {
-    if (!cluster.expend(node.id())) {
+    if (!expend(node)) {
       world.coverage().hit("fault.spared a disk");
       striking.spares(node.id() + " is spared: too few whole disks would be left");
       return;
@@ -405,7 +449,7 @@ public final class FaultInjector {
    * know. If some were away meanwhile, nobody could.
    */
   private void rollBack(Fault fault, SimNode node) {
-    if (!cluster.expend(node.id())) {
+    if (!expend(node)) {
       world.coverage().hit("fault.spared a disk");
       striking.spares(node.id() + " is spared: too few whole disks would be left");
       return;
@@ -430,7 +474,7 @@ public final class FaultInjector {
   private void rotEntry(Fault fault, SimNode node) {
     SimDisk disk = node.disk();
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
-    if (!cluster.mayDamage(node.id(), slot) || !disk.isWhole(slot)) {
+    if (!hasMajorityQuorums() || !cluster.mayDamage(node.id(), slot) || !disk.isWhole(slot)) {
       world.coverage().hit("fault.spared an entry");
       striking.spares(node.id() + " is spared: too few whole copies would be left");
       return;

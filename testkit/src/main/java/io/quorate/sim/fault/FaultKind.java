@@ -138,7 +138,11 @@ public enum FaultKind {
   /** No harm: the script's own client writes the number that stands for the place. */
   WRITE("write", "call"),
   /** The same client reads what was written last. */
-  READ("read", "call");
+  READ("read", "call"),
+  /** Causes elections and holds their messages until later events; {@code amount} is its seed. */
+  ELECTION_STORM("election-storm", "election"),
+  /** The clocks of a replica run fast by {@code amount} millionths, or slow if it is negative. */
+  DRIFT("drift", "drift");
 
   private final String word;
   private final String family;
@@ -163,12 +167,12 @@ public enum FaultKind {
     return switch (this) {
       case CRASH, PAUSE, WIPE, STALL_DISK, FILL_DISK -> true;
       case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, CUT_CLIENT, MUTE, DEAFEN, FLAP -> true;
-      case CLOG, HOLD_UP, SLOW, LOSE, DROP_KIND, DELAY -> true;
+      case CLOG, HOLD_UP, SLOW, LOSE, DROP_KIND, DELAY, ELECTION_STORM -> true;
       case STORE_OUTAGE, STORE_CUT, STORE_SLOW, STORE_THROTTLE, STORE_ERROR, STORE_LOSE -> true;
       case STORE_LATE, STORE_CONFLICT, STORE_HOLD, STORE_FULL, STORE_DENY -> true;
       case CRASH_WITHIN, RESTART, STEP_CLOCK, HEAL, RESET, DROP, STORE_LOSE_ANSWER -> false;
       case FAIL_SYNC, FAIL_READ, LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> false;
-      case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT -> false;
+      case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT, DRIFT -> false;
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS, WRITE, READ -> false;
     };
   }
@@ -176,7 +180,7 @@ public enum FaultKind {
   /** How many places it is done to, or between. */
   public int places() {
     return switch (this) {
-      case LOSE, HEAL, CHANGE_MEMBERS, READ -> 0;
+      case LOSE, HEAL, CHANGE_MEMBERS, READ, ELECTION_STORM -> 0;
       case STORE_OUTAGE, STORE_FULL, STORE_LOSE_ANSWER -> 0;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> 0;
       case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY -> 2;
@@ -208,6 +212,7 @@ public enum FaultKind {
       case CRASH_WITHIN, PAUSE, LOSE, ROT, LOSE_TAIL, LOSE_MARKER, ROLL_BACK -> true;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT, STORE_HOLD -> true;
       case ROT_ENTRY, ROT_HEADER, MISDIRECT, CHANGE_MEMBERS, DROP, DELAY -> true;
+      case ELECTION_STORM, DRIFT -> true;
       default -> false;
     };
   }

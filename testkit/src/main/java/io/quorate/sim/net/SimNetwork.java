@@ -24,6 +24,12 @@ public final class SimNetwork {
     void arrive(NodeId from, Frame frame);
   }
 
+  /** Sees each frame between replicas just before it arrives, and may keep it. */
+  public interface Interceptor {
+    /** Returns true if it keeps the frame, to pass it to {@link SimNetwork#deliver} later. */
+    boolean keeps(NodeId from, NodeId to, Frame frame);
+  }
+
   /**
    * Messages that travel together.
    *
@@ -47,6 +53,7 @@ public final class SimNetwork {
   private final TreeMap<String, Link> links = new TreeMap<>();
   private final Map<NodeId, Inbound> inbounds = new TreeMap<>();
   private final LinkedHashMap<String, Integer> kindsSeen = new LinkedHashMap<>();
+  private @Nullable Interceptor interceptor;
   private long sent;
   private long delivered;
   private long lost;
@@ -64,6 +71,11 @@ public final class SimNetwork {
   /** Says where frames for a replica go. */
   public void attach(NodeId node, Inbound inbound) {
     inbounds.put(node, inbound);
+  }
+
+  /** Sets the only interceptor; null removes it. */
+  public void intercept(@Nullable Interceptor other) {
+    interceptor = other;
   }
 
   /** The link from one place to another. */
@@ -178,6 +190,13 @@ public final class SimNetwork {
   }
 
   private void arrive(NodeId from, NodeId to, Frame frame) {
+    if (interceptor == null || !interceptor.keeps(from, to, frame)) {
+      deliver(from, to, frame);
+    }
+  }
+
+  /** Hands a frame to its receiver now, bypassing the interceptor. */
+  public void deliver(NodeId from, NodeId to, Frame frame) {
     Inbound inbound = inbounds.get(to);
     if (inbound != null) {
       delivered += frame.messages().size();

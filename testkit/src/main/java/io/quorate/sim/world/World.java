@@ -4,6 +4,8 @@ package io.quorate.sim.world;
 
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLog;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ public final class World {
   }
 
   private final PriorityQueue<Timer> queue = new PriorityQueue<>(1024);
+  private final List<Listener> subscribers = new ArrayList<>();
   private final SimRandom random;
   private final TraceLog trace;
   private final Coverage coverage = new Coverage();
@@ -123,6 +126,19 @@ public final class World {
     if (one != null) {
       one.told(kind, at, what);
     }
+    for (int i = 0; i < subscribers.size(); i++) {
+      subscribers.get(i).told(kind, at, what);
+    }
+  }
+
+  /** Adds a listener without replacing any other. */
+  public void subscribe(Listener subscriber) {
+    subscribers.add(subscriber);
+  }
+
+  /** Removes a listener that {@link #subscribe} added. Must not be called by a listener. */
+  public void unsubscribe(Listener subscriber) {
+    subscribers.remove(subscriber);
   }
 
   /** Lets somebody hear of everything that is told from now on, instead of whoever did so far. */

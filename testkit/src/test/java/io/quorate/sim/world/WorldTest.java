@@ -63,6 +63,17 @@ final class WorldTest {
   }
 
   @Test
+  void aClockChangesItsRateWithoutAJump() {
+    SimClock clock = new SimClock(world, 0, 0, 0);
+    world.runUntil(1_000_000_000);
+    clock.setRate(-5_000);
+    assertThat(clock.now().monotonicNanos()).isEqualTo(1_000_000_000);
+    world.runUntil(2_000_000_000);
+    assertThat(clock.now().monotonicNanos()).isEqualTo(1_995_000_000);
+    assertThat(clock.worldTimeOf(1_995_000_000)).isBetween(1_999_999_999L, 2_000_000_000L);
+  }
+
+  @Test
   void aClockShowsADeadlineNotBeforeItsTime() {
     SimRandom random = new SimRandom(3);
     for (int i = 0; i < 200; i++) {

@@ -1,0 +1,66 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.api.NodeId;
+import io.quorate.sim.net.SimNetwork.Frame;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+
+/** A held frame, the frames that wait behind it, and the events that end the hold. */
+final class HeldMessage {
+  /** An event that a hold can wait for. */
+  enum Until {
+    RECEIVER_RECEIVES("the receiver gets another election message"),
+    RECEIVER_SENDS("the receiver sends"),
+    RECEIVER_CAMPAIGNS("the receiver campaigns"),
+    RECEIVER_FOLLOWS("the receiver follows a leader"),
+    SENDER_RECOVERS("the sender has restarted and follows a leader"),
+    NEW_LEADER("a leader is elected");
+
+    private final String text;
+
+    Until(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  final NodeId from;
+  final NodeId to;
+  final ArrayDeque<Frame> frames = new ArrayDeque<>();
+
+  /** The events that must still happen, in this order. */
+  final ArrayDeque<Until> awaited = new ArrayDeque<>();
+
+  HeldMessage(NodeId from, NodeId to, Frame frame, List<Until> events) {
+    this.from = from;
+    this.to = to;
+    frames.add(frame);
+    awaited.addAll(events);
+  }
+
+  /** Returns true if the frame uses the same connection: the same link and sender process. */
+  boolean blocks(NodeId sender, NodeId receiver, Frame frame) {
+    return from.equals(sender)
+        && to.equals(receiver)
+        && Objects.equals(frames.getFirst().sender(), frame.sender());
+  }
+
+  /** Returns true if this event at this replica is the next one that the hold waits for. */
+  boolean awaits(Until event, String at) {
+    NodeId subject = event == Until.SENDER_RECOVERS ? from : to;
+    return awaited.peekFirst() == event
+        && (event == Until.NEW_LEADER || subject.value().equals(at));
+  }
+
+  @Override
+  public String toString() {
+    return frames.getFirst().names().getFirst() + " from " + from + " to " + to;
+  }
+}
