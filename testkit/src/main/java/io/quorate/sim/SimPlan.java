@@ -16,6 +16,7 @@ import java.util.List;
  * @param timeNanos virtual time under faults, before the world is healed
  * @param proofNanos virtual time within which the healed group must have recovered
  * @param faults schedule
+ * @param quorum number of replicas that commit an entry; 0: a majority
  */
 public record SimPlan(
     long seed,
@@ -24,10 +25,23 @@ public record SimPlan(
     long proofNanos,
     ClusterOptions cluster,
     WorkloadOptions workload,
-    List<Fault> faults) {
+    List<Fault> faults,
+    int quorum) {
 
   /** Base of a plan for which nothing was drawn: neither faults nor options. */
   static final String CALM = "calm";
+
+  /** Creates a plan with majority quorums. */
+  public SimPlan(
+      long seed,
+      String base,
+      long timeNanos,
+      long proofNanos,
+      ClusterOptions cluster,
+      WorkloadOptions workload,
+      List<Fault> faults) {
+    this(seed, base, timeNanos, proofNanos, cluster, workload, faults, 0);
+  }
 
   /** A plan with options that a test made up, and that no script can tell. */
   public SimPlan(
@@ -41,7 +55,11 @@ public record SimPlan(
   }
 
   SimPlan withFaults(List<Fault> fewer) {
-    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, workload, fewer);
+    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, workload, fewer, quorum);
+  }
+
+  SimPlan withQuorum(int other) {
+    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, workload, faults, other);
   }
 
   /** The same until a time, without the faults that come later. */
@@ -51,11 +69,11 @@ public record SimPlan(
   }
 
   SimPlan withTime(long nanos) {
-    return new SimPlan(seed, base, nanos, proofNanos, cluster, workload, faults);
+    return new SimPlan(seed, base, nanos, proofNanos, cluster, workload, faults, quorum);
   }
 
   SimPlan withWorkload(WorkloadOptions other) {
-    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, other, faults);
+    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, other, faults, quorum);
   }
 
   /** The same on a network that loses, repeats and reorders nothing by itself. */
@@ -69,6 +87,6 @@ public record SimPlan(
   }
 
   SimPlan withCluster(ClusterOptions other) {
-    return new SimPlan(seed, base, timeNanos, proofNanos, other, workload, faults);
+    return new SimPlan(seed, base, timeNanos, proofNanos, other, workload, faults, quorum);
   }
 }

@@ -2,9 +2,11 @@
 
 package io.quorate.sim;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -44,10 +46,23 @@ final class SimRun {
     long eventsMax = EVENTS_MAX + plan.timeNanos() / 1_000_000_000 * EVENTS_PER_SECOND_MAX;
     world = new World(plan.seed(), eventsMax, new TraceLog(capture));
     work = works.make(world, plan.workload());
-    SimBackend suited = plan.base().equals(SimPlan.CALM) ? backend.ordinarily() : backend;
-    cluster = new SimCluster(world, plan.cluster(), suited, work::stateMachine);
+    cluster = new SimCluster(world, plan.cluster(), configured(backend), work::stateMachine);
     work.connect(cluster);
     injector = new FaultInjector(world, cluster, work);
+  }
+
+  private SimBackend configured(SimBackend backend) {
+    boolean calm = plan.base().equals(SimPlan.CALM);
+    if (backend.create() instanceof ConfigurableBackend<?> configurable) {
+      return calm
+          ? configurable.withDefaults(plan.quorum(), this::monotonicNanos)
+          : configurable.drawn(world.random("backend"), plan.quorum(), this::monotonicNanos);
+    }
+    return calm ? backend.ordinarily() : backend;
+  }
+
+  private long monotonicNanos(NodeId node) {
+    return cluster.node(node).clock().now().monotonicNanos();
   }
 
   SimResult run() {

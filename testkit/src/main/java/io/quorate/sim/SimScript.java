@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * base calm          # or the options that a seed draws: swarm, none, crash,partition, …
  * network calm       # as drawn, but nothing is lost, repeated or out of order by itself
  * nodes 3
+ * quorum 2           # replicas that commit an entry, if the protocol has flexible quorums
  * clients 2
  * errands yes        # some commands set timers and emit effects
  * advanced yes       # tickets, watches, submitAs; settings may differ between replicas
@@ -44,6 +45,8 @@ public final class SimScript {
   private String base = SimPlan.CALM;
   private boolean calmNetwork;
   private int nodes;
+  private int quorum;
+  private int quorumLine;
   private int clients;
   private boolean errands;
   private boolean advanced;
@@ -103,6 +106,10 @@ public final class SimScript {
         calmNetwork = true;
       }
       case "nodes" -> nodes = number("nodes", value, NODES_MAX);
+      case "quorum" -> {
+        quorum = number("quorum", value, NODES_MAX);
+        quorumLine = number;
+      }
       case "clients" -> clients = number("clients", value, CLIENTS_MAX);
       case "errands" -> errands = isYes("errands", value);
       case "advanced" -> advanced = isYes("advanced", value);
@@ -114,8 +121,8 @@ public final class SimScript {
           throw new IllegalArgumentException(
               "\""
                   + words[0]
-                  + "\" is none of seed, time, base, network, nodes, clients, errands, advanced,"
-                  + " at, when");
+                  + "\" is none of seed, time, base, network, nodes, quorum, clients, errands,"
+                  + " advanced, at, when");
     }
   }
 
@@ -182,7 +189,16 @@ public final class SimScript {
     // Also with a seed that draws them: scenarios of before there were any go on as they did.
     plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
     checkPlaces(plan);
-    return (calmNetwork ? plan.withCalmNetwork() : plan).withFaults(faults);
+    if (quorum > plan.cluster().nodes()) {
+      throw new IllegalArgumentException(
+          "line "
+              + quorumLine
+              + ": quorum must be at most the number of nodes, "
+              + plan.cluster().nodes()
+              + ", was "
+              + quorum);
+    }
+    return (calmNetwork ? plan.withCalmNetwork() : plan).withFaults(faults).withQuorum(quorum);
   }
 
   /** Nobody can do anything to a replica or a client that is not there. */
@@ -265,6 +281,9 @@ public final class SimScript {
       text.append("network calm\n");
     }
     text.append("nodes ").append(plan.cluster().nodes()).append('\n');
+    if (plan.quorum() != 0) {
+      text.append("quorum ").append(plan.quorum()).append('\n');
+    }
     text.append("clients ").append(plan.workload().clients()).append('\n');
     if (plan.workload().errands()) {
       text.append("errands yes\n");

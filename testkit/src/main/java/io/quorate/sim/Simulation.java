@@ -6,6 +6,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.sim.Swarm.Ground;
+import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.Times;
@@ -175,11 +176,20 @@ public final class Simulation {
 
   /** What will be run. */
   public SimPlan plan() {
-    return Swarm.draw(seed, time.toNanos(), faults, ground, extras.nodes);
+    SimPlan plan = Swarm.draw(seed, time.toNanos(), faults, ground, extras.nodes);
+    boolean flexible =
+        faults.equals("swarm")
+            && ground != Ground.ALL
+            && ConfigurableBackend.hasFlexibleQuorums(backend);
+    return flexible ? plan.withQuorum(Swarm.quorum(plan)) : plan;
   }
 
   /** Throws {@link IllegalArgumentException} if the backend cannot suffer a fault of the plan. */
   public void check(SimPlan plan) {
+    if (plan.quorum() != 0 && !ConfigurableBackend.hasFlexibleQuorums(backend)) {
+      throw new IllegalArgumentException(
+          backend.name() + " has no flexible quorums. Remove \"quorum\", or use vsr or paxos.");
+    }
     for (Fault fault : plan.faults()) {
       if (fault.isFor(backend.name())
           && fault.kind().needsStore()

@@ -124,6 +124,21 @@ final class Swarm {
         seed, ground.base(faults), timeNanos, PROOF_NANOS, cluster, workload, schedule);
   }
 
+  /**
+   * Draws the number of replicas that commit an entry; 0 is a majority. A group whose members
+   * change keeps majorities, because a fixed number does not fit every size.
+   */
+  static int quorum(SimPlan plan) {
+    SimRandom random = new SimRandom(plan.seed()).child("swarm").child("quorum");
+    int nodes = plan.cluster().nodes();
+    boolean changes = plan.faults().stream().anyMatch(f -> f.kind().family().equals("members"));
+    if (nodes < 3 || changes || !random.chance(nodes == 3 ? 0.15 : 0.5)) {
+      return 0;
+    }
+    int majority = nodes / 2 + 1;
+    return random.chance(0.7) ? majority - 1 : majority + 1;
+  }
+
   /** The plan of a seed, from {@link SimPlan#base()}. */
   static SimPlan drawAgain(long seed, long timeNanos, String base) {
     Ground ground = Ground.of(base);

@@ -40,6 +40,25 @@ final class SimScriptTest {
   }
 
   @Test
+  void quorumsStormsAndDriftAreReadAndWrittenBack() {
+    SimPlan plan =
+        SimScript.parse(
+            "nodes 5\nquorum 2\nat 1s election-storm by 7 for 3s\nat 2s drift n1 by -4975");
+
+    assertThat(plan.quorum()).isEqualTo(2);
+    assertThat(plan.faults()).extracting(fault -> fault.amount()).containsExactly(7L, -4975L);
+    assertThat(SimScript.parse(SimScript.text(plan))).isEqualTo(plan);
+  }
+
+  @Test
+  void anImpossibleQuorumOrDriftIsRefused() {
+    assertThatThrownBy(() -> SimScript.parse("quorum 4\nnodes 3"))
+        .hasMessage("line 1: quorum must be at most the number of nodes, 3, was 4");
+    assertThatThrownBy(() -> SimScript.parse("at 1s drift n1 by -1000000"))
+        .hasMessageContaining("the drift must be between -250000 and 250000");
+  }
+
+  @Test
   void aScriptMeansTheSameHoweverItIsWritten() {
     String written =
         """

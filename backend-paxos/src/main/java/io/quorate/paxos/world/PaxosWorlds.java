@@ -2,12 +2,18 @@
 
 package io.quorate.paxos.world;
 
+import io.quorate.api.NodeId;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.backend.PaxosBackend;
 import io.quorate.paxos.backend.PaxosVariations;
+import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.oracle.LeaseGrants;
+import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.oracle.Traits;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Paxos as the simulator runs it: a configuration for each seed, and the rules of its ballots. */
 public final class PaxosWorlds {
@@ -23,10 +29,32 @@ public final class PaxosWorlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "paxos",
-        random -> new PaxosBackend(PaxosVariations.draw(random)),
+        new ConfigurableBackend<>(
+            PaxosVariations::draw, PaxosConfig.defaults(), true, PaxosWorlds::forRun),
         () -> new PaxosBackend(PaxosConfig.defaults()),
         TRAITS,
         () -> List.of(new BallotRules()));
+  }
+
+  private static SimBackend forRun(PaxosConfig drawn, int quorum, ToLongFunction<NodeId> clocks) {
+    PaxosConfig config = drawn.withAcceptQuorum(quorum);
+    return new SimBackend(
+        "paxos",
+        random -> new PaxosBackend(config),
+        TRAITS.withQuorum(quorum),
+        () -> invariants(config, clocks));
+  }
+
+  private static List<ProtocolInvariant> invariants(
+      PaxosConfig config, ToLongFunction<NodeId> clocks) {
+    List<ProtocolInvariant> rules = new ArrayList<>();
+    rules.add(new BallotRules(config.acceptQuorum()));
+    rules.add(new FetchRules());
+    rules.add(new PromiseRules(config.acceptQuorum()));
+    if (config.leases().reads()) {
+      rules.add(new LeaseRules(new LeaseGrants(config.leaseNanos(), clocks)));
+    }
+    return rules;
   }
 
   /** Paxos with this configuration. */

@@ -2,12 +2,16 @@
 
 package io.quorate.raft.world;
 
+import io.quorate.api.NodeId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.raft.backend.RaftVariations;
+import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.oracle.LeaseGrants;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Raft as the simulator runs it: a configuration for each seed, and the rules of its votes. */
 public final class RaftWorlds {
@@ -17,10 +21,26 @@ public final class RaftWorlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "raft",
-        random -> new RaftBackend(RaftVariations.draw(random)),
+        new ConfigurableBackend<>(
+            RaftVariations::draw,
+            RaftConfig.defaults(),
+            false,
+            (config, quorum, clocks) -> forRun(config, clocks)),
         () -> new RaftBackend(RaftConfig.defaults()),
         Traits.REPAIRED_DISKS,
         () -> List.of(new VoteRules()));
+  }
+
+  private static SimBackend forRun(RaftConfig config, ToLongFunction<NodeId> clocks) {
+    if (!config.safeguards().leaseReads()) {
+      return with(config);
+    }
+    return new SimBackend(
+        "raft",
+        random -> new RaftBackend(config),
+        Traits.REPAIRED_DISKS,
+        () ->
+            List.of(new VoteRules(), new LeaseRules(new LeaseGrants(config.leaseNanos(), clocks))));
   }
 
   /** Raft with this configuration. */

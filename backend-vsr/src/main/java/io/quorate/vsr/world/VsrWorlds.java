@@ -2,6 +2,7 @@
 
 package io.quorate.vsr.world;
 
+import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.Traits;
 import io.quorate.vsr.VsrConfig;
@@ -17,7 +18,11 @@ public final class VsrWorlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "vsr",
-        random -> new VsrBackend(VsrVariations.draw(random)),
+        new ConfigurableBackend<>(
+            VsrVariations::draw,
+            VsrConfig.defaults(),
+            true,
+            (config, quorum, clocks) -> forRun(config, quorum)),
         () -> new VsrBackend(VsrConfig.defaults()),
         Traits.REPAIRED_DISKS,
         () -> List.of(new ViewRules()));
@@ -27,20 +32,30 @@ public final class VsrWorlds {
   public static SimBackend swarm(int replicationQuorum, int viewChangeQuorum) {
     return new SimBackend(
         "vsr",
-        random -> {
-          VsrConfig drawn = VsrVariations.draw(random);
-          VsrConfig.Safeguards safeguards = drawn.safeguards();
-          return new VsrBackend(
-              drawn.with(
-                  new VsrConfig.Safeguards(
-                      safeguards.leaseReads(),
-                      safeguards.clockDriftMax(),
-                      safeguards.clockToleranceMax(),
-                      replicationQuorum,
-                      viewChangeQuorum)));
-        },
+        random ->
+            new VsrBackend(
+                withQuorums(VsrVariations.draw(random), replicationQuorum, viewChangeQuorum)),
         Traits.REPAIRED_DISKS.withQuorum(replicationQuorum),
         () -> List.of(new ViewRules()));
+  }
+
+  private static SimBackend forRun(VsrConfig config, int quorum) {
+    return new SimBackend(
+        "vsr",
+        random -> new VsrBackend(withQuorums(config, quorum, 0)),
+        Traits.REPAIRED_DISKS.withQuorum(quorum),
+        () -> List.of(new ViewRules()));
+  }
+
+  private static VsrConfig withQuorums(VsrConfig config, int replication, int viewChange) {
+    VsrConfig.Safeguards safeguards = config.safeguards();
+    return config.with(
+        new VsrConfig.Safeguards(
+            safeguards.leaseReads(),
+            safeguards.clockDriftMax(),
+            safeguards.clockToleranceMax(),
+            replication,
+            viewChange));
   }
 
   /** VSR with this configuration. */

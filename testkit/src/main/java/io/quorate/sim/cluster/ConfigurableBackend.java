@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.port.Backend;
+import io.quorate.sim.world.SimRandom;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * A {@link SimBackend#create} function for a protocol whose traits or invariants depend on the
+ * configuration of a run, such as its quorum or the length of its leases.
+ *
+ * @param draw draws the configuration of a seed
+ * @param defaults the configuration of runs that draw none
+ * @param flexibleQuorums whether the protocol can commit with a quorum other than a majority
+ * @param factory builds the protocol for one run
+ * @param <C> the protocol's configuration
+ */
+public record ConfigurableBackend<C>(
+    Function<SimRandom, C> draw, C defaults, boolean flexibleQuorums, Factory<C> factory)
+    implements Function<SimRandom, Backend> {
+
+  /** Builds the protocol for one run. */
+  public interface Factory<C> {
+    /**
+     * Returns the protocol with the traits and invariants that fit its configuration.
+     *
+     * @param quorum number of replicas that commit an entry; 0: a majority
+     * @param clocks reads the monotonic clock of a replica, in nanoseconds
+     */
+    SimBackend create(C config, int quorum, ToLongFunction<NodeId> clocks);
+  }
+
+  /** Returns true if a run of this backend can choose its quorum. */
+  public static boolean hasFlexibleQuorums(SimBackend backend) {
+    return backend.create() instanceof ConfigurableBackend<?> own && own.flexibleQuorums();
+  }
+
+  /** Builds the protocol with a drawn configuration. */
+  public SimBackend drawn(SimRandom random, int quorum, ToLongFunction<NodeId> clocks) {
+    return factory.create(draw.apply(random), quorum, clocks);
+  }
+
+  /** Builds the protocol with its default configuration. */
+  public SimBackend withDefaults(int quorum, ToLongFunction<NodeId> clocks) {
+    return factory.create(defaults, quorum, clocks);
+  }
+
+  /** Returns only the backend, with majority quorums; no invariant is built that reads a clock. */
+  @Override
+  public Backend apply(SimRandom random) {
+    return drawn(random, 0, node -> 0).create().apply(random);
+  }
+}
