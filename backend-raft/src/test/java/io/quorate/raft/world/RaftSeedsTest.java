@@ -5,7 +5,9 @@ package io.quorate.raft.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimResult;
+import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.PinnedSeeds;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +48,22 @@ final class RaftSeedsTest implements SwarmContract {
     return RARE;
   }
 
+  @Test
+  void electionStormsHoldMessagesAcrossChangesOfLeadersAndDisks() {
+    StringBuilder script = new StringBuilder("time 160s\nclients 1\n");
+    for (int storm = 0; storm < 16; storm++) {
+      script.append("at " + 10 * storm + "s election-storm by " + storm + "\n");
+    }
+    SimResult result = SWARM.run(SimScript.parse(script.toString()));
+    assertThat(result.failure()).as(result.report()).isNull();
+    assertThat(result.coverage())
+        .containsKeys(
+            "storm.held until the receiver follows a leader",
+            "storm.held until the receiver campaigns",
+            "storm.held until the sender has restarted and follows a leader",
+            "node.disk lost");
+  }
+
   /** Members come and go while replicas do, and at the worst moments. */
   @Test
   void groupsThatChangeMeetTheRareEventsAndStayRight() {
@@ -64,21 +82,21 @@ final class RaftSeedsTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
   void seedsThatOnceFailed(long seed) {
-    SimResult result = SWARM.seed(seed).run();
+    SimResult result = PinnedSeeds.replay(SWARM.seed(seed));
     assertThat(result.failure()).as(result.report()).isNull();
   }
 
   /** A snapshot took the place of a damaged configuration, and the older members stayed. */
   @Test
   void aSnapshotThatReplacesADamagedConfigurationNamesTheMembers() {
-    SimResult result = SWARM.time(Duration.ofSeconds(60)).seed(80289).run();
+    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(60)).seed(80289));
     assertThat(result.failure()).as(result.report()).isNull();
   }
 
   /** A leader that had read its log with a damaged configuration never fed a newcomer. */
   @Test
   void aDamagedConfigurationCountsOnceItIsPutBack() {
-    SimResult result = SWARM.time(Duration.ofSeconds(60)).seed(51742).run();
+    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(60)).seed(51742));
     assertThat(result.failure()).as(result.report()).isNull();
   }
 
@@ -87,7 +105,7 @@ final class RaftSeedsTest implements SwarmContract {
   @Test
   @Tag("slow")
   void aLongWorldThatOnceFailed() {
-    SimResult result = SWARM.time(Duration.ofSeconds(45)).seed(610).run();
+    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(45)).seed(610));
     assertThat(result.failure()).as(result.report()).isNull();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.PinnedSeeds;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +63,7 @@ final class S3SeedsTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {208, 1189})
   void seedsThatOnceFailed(long seed) {
-    SimResult result = SWARM.seed(seed).run();
+    SimResult result = PinnedSeeds.replay(SWARM.seed(seed));
     assertThat(result.failure()).as(result.report()).isNull();
   }
 
