@@ -62,6 +62,10 @@ public final class Stage {
     this.plan = SimScript.parse(script);
     SimBackend backend = Seeds.backend(protocol);
     Simulation.of(backend).check(plan);
+    if (plan.quorum() != 0) {
+      throw new IllegalArgumentException(
+          "The lab supports only majorities. Remove \"quorum\", or use quorate sim.");
+    }
     SimBackend suited = plan.base().equals("calm") ? backend.ordinarily() : backend;
     SimBackend watched =
         new SimBackend(

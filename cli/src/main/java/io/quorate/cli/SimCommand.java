@@ -60,8 +60,8 @@ import picocli.CommandLine.Spec;
       "",
       "Ends with 1 if anything does not hold or a check finds no verdict. The first seed that fails"
           + " is made smaller and written down: a scenario to run again, with its annotated trace.",
-      "A scenario holds seed, time, base, network, nodes, clients, errands, advanced, each on a"
-          + " line, and one fault a line, such as: at 2s crash leader for 500ms"
+      "A scenario holds seed, time, base, network, nodes, quorum, clients, errands, advanced,"
+          + " each on a line, and one fault a line, such as: at 2s crash leader for 500ms"
     })
 final class SimCommand implements Callable<Integer> {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);

@@ -44,6 +44,9 @@ public final class Ledger implements SimKv.Watcher {
   /** By how much a replica's clock may run slow while it measures the longest bound. */
   private static final long CLOCK_SLACK_NANOS = 5_000_001;
 
+  /** The same under the {@code drift} family, whose clocks run slow by up to 0.5 %. */
+  private static final long DRIFT_SLACK_NANOS = 30_000_000;
+
   private record Applied(long id, KvAnswer answer) {}
 
   private record Known(long nanos, long index) {}
@@ -302,7 +305,9 @@ public final class Ledger implements SimKv.Watcher {
     }
     conclude(Linearizability.check(history, Models.keyValue(), SEARCH));
     boolean shownIsKnown = oracle.traits().shownIsKnown();
-    conclude(StaleReads.check(history, Models.keyValue(), found, CLOCK_SLACK_NANOS, shownIsKnown));
+    long slackNanos =
+        world.coverage().count("fault.drift") > 0 ? DRIFT_SLACK_NANOS : CLOCK_SLACK_NANOS;
+    conclude(StaleReads.check(history, Models.keyValue(), found, slackNanos, shownIsKnown));
     conclude(SessionMonotonic.check(history, shownIsKnown ? Tokens.AS_PASSED : Tokens.UNBINDING));
   }
 

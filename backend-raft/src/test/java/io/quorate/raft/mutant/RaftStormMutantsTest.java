@@ -1,0 +1,37 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.mutant;
+
+import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantCase.Worlds;
+import io.quorate.sim.mutant.MutantSuite;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Random election storms find the bugs that need a rare message order. */
+@Tag("full")
+final class RaftStormMutantsTest implements MutantSuite {
+
+  /** Election storms in a group of three. */
+  static final class StormsOfThree implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation storms = Simulation.of(RaftWorlds.swarm()).faults("election").nodes(3);
+      return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        new MutantCase(
+            RaftMutants.voteDuringLease(),
+            new Worlds(StormsOfThree.class, 1, 150),
+            "vote during a lease"));
+  }
+}
