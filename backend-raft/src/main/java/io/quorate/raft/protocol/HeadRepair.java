@@ -32,6 +32,9 @@ import java.util.TreeSet;
  * vote of this replica can matter in a later one; and in the current one, which has its leader, it
  * votes no more.
  *
+ * <p>A candidate that loses its own disk no longer reports its term, and those who elected it may
+ * have answered before they voted. So every voter is asked again after the last first answer.
+ *
  * <p>Only the voters are asked. A joining or removed member may be a candidate according to its own
  * log, but cannot win once the others have committed an entry of the leader's term and the latest
  * configuration. The replica waits for that commit, in which it does not count itself.
@@ -39,7 +42,7 @@ import java.util.TreeSet;
  * <p>What is forgotten stands in the hard state until then: a restart changes nothing.
  *
  * <p>Rule: Vote only with a whole log. Rule: Hear all terms before voting again. Rule: Ask the
- * voters of a committed configuration.
+ * voters of a committed configuration. Rule: Ask twice after a lost disk.
  */
 final class HeadRepair {
   /** For how many signs of life a leader may be wrong about the end of this log. */
@@ -49,7 +52,13 @@ final class HeadRepair {
   private final SoftState state;
   private final long nonce;
   private final long repeatNanos;
-  private final TreeSet<NodeId> told = new TreeSet<>();
+
+  /** Voters that have reported their term at least once. */
+  private final TreeSet<NodeId> answered = new TreeSet<>();
+
+  /** Voters that have answered a query sent after the last addition to {@code answered}. */
+  private final TreeSet<NodeId> confirmed = new TreeSet<>();
+
   private long askTermsAtNanos = Long.MIN_VALUE;
   private long agreedNanos;
   private long goalTerm;
@@ -97,7 +106,7 @@ final class HeadRepair {
     }
     askTermsAtNanos = now.monotonicNanos() + repeatNanos;
     for (NodeId other : silent) {
-      out.send(new Outgoing(other, new TermQuery(log.term(), nonce)));
+      out.send(new Outgoing(other, new TermQuery(log.term(), nonce + answered.size())));
     }
   }
 
@@ -108,7 +117,7 @@ final class HeadRepair {
     }
     List<NodeId> silent = new ArrayList<>(log.configurations().current().voters());
     silent.remove(state.self());
-    silent.removeAll(told);
+    silent.removeAll(confirmed);
     return silent;
   }
 
@@ -139,11 +148,17 @@ final class HeadRepair {
 
   /** Another member told its term; if that is later, this replica has entered it by now. */
   void onTerm(NodeId from, TermReply answer, Effects out) {
-    if (state.headCertain() || answer.nonce() != nonce) {
+    long round = answer.nonce() - nonce; // how many had answered when the query was sent
+    if (state.headCertain() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked"));
       return;
     }
-    told.add(from);
+    if (answered.add(from)) {
+      // It may have won an election after the others answered, and then lost its own disk.
+      confirmed.clear();
+    } else if (round == answered.size()) {
+      confirmed.add(from);
+    }
   }
 
   /**
@@ -185,6 +200,10 @@ final class HeadRepair {
     }
     if (silent.isEmpty() && awaitsCommit()) {
       return lost + ": it does not vote until the others have committed the leader's log";
+    }
+    if (!answered.containsAll(silent)) {
+      // The others only wait for these.
+      silent = silent.stream().filter(voter -> !answered.contains(voter)).toList();
     }
     return lost
         + ": it does not vote until all others have told their terms; silent so far: "

@@ -329,6 +329,22 @@ final class RaftMutants {
         .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
   }
 
+  /** One answer from each voter ends the recovery, so a term can be missed. */
+  static SourceMutant termsAskedOnce() {
+    return SourceMutant.named("ask for terms once (rule: Ask twice after a lost disk)")
+        .replace(
+            RAFT,
+            "io.quorate.raft.protocol.HeadRepair",
+            "silent.removeAll(confirmed);",
+            "silent.removeAll(answered);");
+  }
+
+  /** A duplicate of a voter's first answer counts as its second. */
+  static SourceMutant repeatedTermReplyCounted() {
+    return SourceMutant.named("count a repeated TermReply (rule: Ask twice after a lost disk)")
+        .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "round == answered.size()", "true");
+  }
+
   /** A vote that was requested before the candidate lost its disk counts afterwards. */
   static SourceMutant voteNonceIgnored() {
     return SourceMutant.named(

@@ -9,6 +9,7 @@ import io.quorate.raft.protocol.ElectionTest;
 import io.quorate.raft.protocol.LeaseVoteTest;
 import io.quorate.raft.protocol.MemberChangeTest;
 import io.quorate.raft.protocol.RepairTest;
+import io.quorate.raft.protocol.RestartTest;
 import io.quorate.raft.protocol.SnapshotTest;
 import io.quorate.raft.story.DamagedLogStoriesTest;
 import io.quorate.raft.story.ForgetfulMemberStoriesTest;
@@ -18,9 +19,10 @@ import io.quorate.raft.story.LostVoteTest;
 import io.quorate.raft.story.MemberStoriesTest;
 import io.quorate.raft.story.OutboxStoriesTest;
 import io.quorate.raft.story.RaftTimeTest;
+import io.quorate.raft.story.TwoLostDisksTest;
 import io.quorate.sim.mutant.MemberMutants;
-import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
+import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
@@ -155,6 +157,16 @@ final class RaftMutantsTest implements MutantSuite {
             LostVoteTest.class,
             "aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite",
             "without the committed"),
+        story(
+            RaftMutants.termsAskedOnce(),
+            TwoLostDisksTest.class,
+            "aTermThatOnlyOneSurvivorRemembersIsNotMissed",
+            "does not hold"),
+        story(
+            RaftMutants.repeatedTermReplyCounted(),
+            RestartTest.class,
+            "aRepeatedAnswerDoesNotCountAsTheSecondOne",
+            "RECOVERING"),
         story(
             RaftMutants.voteNonceIgnored(),
             LostVoteTest.class,

@@ -12,6 +12,7 @@ import static io.quorate.raft.protocol.Fixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.log.DurableWrite;
@@ -28,7 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a restart finds after a crash at any point, and disks that forgot: paper §5.5, Figure 2. */
-class RestartTest {
+public final class RestartTest {
   /** Paper §5.5: term, vote and log are as they were; commit is learnt again. */
   @Test
   void takesUpWhatIsOnDisk() {
@@ -192,12 +193,13 @@ class RestartTest {
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
-    replica.receive(N3, new TermReply(2, nonce + 1)).assertIgnored("TermReply");
+    replica.receive(N3, new TermReply(2, nonce - 1)).assertIgnored("TermReply");
     assertThat(replica.status().role()).as("n3 is silent").isEqualTo(Role.RECOVERING);
     assertThat(replica.status().roleReason()).endsWith("silent so far: n3");
     assertThat(replica.lastTo(N3, TermQuery.class).nonce()).isEqualTo(nonce);
 
     replica.receive(N3, new TermReply(2, nonce));
+    answerAgain(replica, append(3, 1, 1, 3), N2, N3);
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
     replica.persist().crashAndStart().pass(1000).receive(N3, vote(3, 9, 3)).persist();
     assertThat(replica.lastTo(N3, VoteReply.class).granted()).as("term 3 has a leader").isFalse();
@@ -213,6 +215,7 @@ class RestartTest {
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 2)).receive(N2, append(3, 2, 1, 2, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
+    answerAgain(replica, append(3, 2, 1, 2, 3), N2, N3);
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     assertThat(replica.status().roleReason()).endsWith("have committed the leader's log");
 
@@ -227,7 +230,32 @@ class RestartTest {
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
+    answerAgain(replica, append(3, 1, 0, 3), N2);
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test // Rule: Ask twice after a lost disk
+  public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
+    Fixture replica = Fixture.ofThree().diskLost().start().persist();
+    replica.receive(N2, append(3, 0, 0, 3)).persist();
+    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
+    for (int copy = 0; copy < 2; copy++) {
+      replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
+    }
+    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+
+    answerAgain(replica, append(3, 1, 1, 3), N2, N3);
+    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  /** The next heartbeat from n2 makes the replica repeat its TermQuery, which the voters answer. */
+  private static void answerAgain(Fixture replica, Append heartbeat, NodeId... voters) {
+    replica.pass(50).receive(N2, heartbeat).persist();
+    for (NodeId voter : voters) {
+      long nonce = replica.lastTo(voter, TermQuery.class).nonce();
+      replica.receive(voter, new TermReply(heartbeat.term(), nonce));
+    }
   }
 
   @Test

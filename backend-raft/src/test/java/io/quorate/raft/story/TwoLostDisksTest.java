@@ -1,0 +1,106 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.story;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.net.Link;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Two replicas of five lose their disks. */
+public final class TwoLostDisksTest {
+  private static final Duration SOON = Duration.ofSeconds(2);
+
+  private final Scenario s = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).nodes(5).start();
+  private final SimNode leader = s.leader();
+  private final SimNode candidate = s.follower(1);
+  private final SimNode voter = s.follower(2);
+  private final SimNode survivor = s.follower(3);
+  private final SimNode bystander = s.follower(4);
+
+  @Test // Rule: Ask twice after a lost disk
+  public void aTermThatOnlyOneSurvivorRemembersIsNotMissed() {
+    s.await(s.client(1).put(1, 1));
+    s.run(Duration.ofMillis(200));
+    long term = status(leader).epoch() + 1;
+
+    loseVoterDiskAfterItsVote(term);
+    loseCandidateDiskAfterItsElection(term);
+    Pending write = s.client(1).put(1, 2);
+    s.run(Duration.ofMillis(200));
+    s.crash(leader);
+    s.run(SOON);
+
+    s.heal();
+    s.await(write);
+    Pending read = s.client(2).get(1);
+    s.await(read);
+    assertThat(read.value()).isEqualTo(2);
+    s.check();
+  }
+
+  @Test
+  void replicasThatRecoverAtTheSameTimeInAnIdleGroupDoNotWaitForEachOther() {
+    s.await(s.client(1).put(1, 1));
+    s.run(Duration.ofSeconds(20));
+    candidate.loseDisk();
+    voter.loseDisk();
+
+    s.heal();
+    s.run(SOON);
+
+    assertThat(status(candidate).role()).isEqualTo(Role.FOLLOWER);
+    assertThat(status(voter).role()).isEqualTo(Role.FOLLOWER);
+    s.check();
+  }
+
+  /** The survivor answers the voter's TermQuery before it has heard of the term. */
+  private void loseVoterDiskAfterItsVote(long term) {
+    link(candidate, leader).cut();
+    link(candidate, bystander).cut();
+    link(candidate, survivor).clog();
+    link(voter, leader).dropKind("StaleTerm");
+    leader.order(new AdminCommand.TransferLeadership(candidate.id()));
+    s.until(() -> status(voter).epoch() == term, SOON, "the voter votes");
+    s.run(Duration.ofMillis(10));
+
+    link(candidate, voter).cut();
+    voter.loseDisk();
+    s.restart(voter);
+    s.run(Duration.ofMillis(80));
+  }
+
+  /** The candidate answers the voter's TermQuery after it has forgotten that it led. */
+  private void loseCandidateDiskAfterItsElection(long term) {
+    link(survivor, leader).cut();
+    link(candidate, survivor).unclog();
+    s.until(candidate::isLeader, SOON, "the candidate wins");
+    s.run(Duration.ofMillis(10));
+    assertThat(status(candidate).epoch()).isEqualTo(term);
+
+    candidate.loseDisk();
+    link(survivor, candidate).cut();
+    link(candidate, voter).mend();
+    link(voter, leader).passKind("StaleTerm");
+    s.restart(candidate);
+    s.run(Duration.ofMillis(500));
+  }
+
+  private Link link(SimNode from, SimNode to) {
+    return s.cluster().network().link(from.id().value(), to.id().value());
+  }
+
+  private static ReplicaStatus status(SimNode node) {
+    return Objects.requireNonNull(node.status());
+  }
+}
