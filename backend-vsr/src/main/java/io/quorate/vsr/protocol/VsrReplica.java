@@ -263,6 +263,10 @@ public final class VsrReplica implements ReplicaCore {
     long first = news.takeUp(primary, now, out);
     if (first > log.view() && group.has(self)) {
       enterView(first, "other voters begin with view " + first, now, out);
+    } else if (primary != null && !group.has(self)) {
+      // The new voters do not wait for its lease. Rule: Step down when removed.
+      stepDown(out);
+      viewChange.abdicate("it was removed from the group", now, out);
     }
   }
 

@@ -403,4 +403,10 @@ final class VsrMutants {
                 + " lost its tail)")
         .replace(VSR, REPLICA, "log.muted() && group.leads(log.view())", "false");
   }
+
+  /** A primary that has committed its own removal keeps its lease. */
+  static SourceMutant removedPrimaryStays() {
+    return SourceMutant.named("lead after the own removal (rule: Step down when removed)")
+        .replace(VSR, REPLICA, "primary != null && !group.has(self)", "false");
+  }
 }

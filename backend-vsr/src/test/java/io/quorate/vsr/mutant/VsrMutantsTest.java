@@ -6,8 +6,8 @@ import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MemberMutants;
-import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
+import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
@@ -23,6 +23,7 @@ import io.quorate.vsr.story.FullDiskStoriesTest;
 import io.quorate.vsr.story.MemberStoriesTest;
 import io.quorate.vsr.story.OutboxStoriesTest;
 import io.quorate.vsr.story.RecoveryStoriesTest;
+import io.quorate.vsr.story.RemovedPrimaryTest;
 import io.quorate.vsr.story.ViewChangeStoriesTest;
 import io.quorate.vsr.story.VsrTimeTest;
 import io.quorate.vsr.world.VsrWorlds;
@@ -197,6 +198,11 @@ final class VsrMutantsTest implements MutantSuite {
             AmnesiaTest.class,
             "anOfferFromBeforeTheLossDoesNotCount",
             "one log of two"),
+        story(
+            VsrMutants.removedPrimaryStays(),
+            RemovedPrimaryTest.class,
+            "aRemovedPrimaryServesNoLeaseRead",
+            "stale read"),
         story(
             VsrMutants.corruptNacks(),
             DamagedLogStoriesTest.class,
