@@ -17,6 +17,8 @@ final class Peer {
   private long checkpoint;
   private long round;
   private long contactNanos;
+  private long recoveryNonce;
+  private long recoveryRound;
 
   Peer(NodeId node, long bytesMax, long nowNanos) {
     this.inFlight = new InFlight(OPS_MAX, bytesMax);
@@ -83,6 +85,19 @@ final class Peer {
     acknowledged = Math.max(acknowledged, op);
     inFlight.acknowledge(op);
     checkpoint = Math.max(checkpoint, itsCheckpoint);
+  }
+
+  /**
+   * Returns the last round that had begun when it first asked to recover with this nonce.
+   *
+   * @param nonce never 0
+   */
+  long recoveryRound(long nonce, long currentRound) {
+    if (nonce != recoveryNonce) {
+      recoveryNonce = nonce;
+      recoveryRound = currentRound;
+    }
+    return recoveryRound;
   }
 
   /** Its disk lost ops that it had acknowledged. */

@@ -137,6 +137,18 @@ final class Peers implements MemberSteps.Ground {
     });
   }
 
+  /** Returns true if at least half of these have echoed the round; this replica always counts. */
+  boolean halfHaveEchoed(List<NodeId> voters, long round) {
+    int echoed = 0;
+    for (NodeId voter : voters) {
+      Peer peer = peers.get(voter);
+      if (voter.equals(group.self()) || (peer != null && peer.round() >= round)) {
+        echoed++;
+      }
+    }
+    return 2 * echoed >= voters.size();
+  }
+
   /** Last op that a quorum can restore from snapshots. */
   long checkpointReached() {
     return group.replicated(member -> {

@@ -467,6 +467,21 @@ final class Primary {
     startView(from, 0, out);
   }
 
+  /**
+   * Returns true if a replica that has lost its disk may recover in this view. While a change of
+   * the voters is open here, an earlier primary may have committed it, and the replica may have
+   * taken part in views of the new voters. That is ruled out once half of them have answered a
+   * round that began after its first request. Rule: Recover in no configuration that may have
+   * ended.
+   *
+   * @param nonce identifies the start of the recovering replica
+   */
+  boolean admitsRecovery(NodeId from, long nonce) {
+    long asked = peers.get(from).recoveryRound(nonce, rounds.round());
+    Configuration next = log.nextVoters();
+    return next == null || peers.halfHaveEchoed(next.voters(), asked + 1);
+  }
+
   /** It has lost its disk. */
   void onRecovery(NodeId from, Now now) {
     Peer peer = peers.get(from);

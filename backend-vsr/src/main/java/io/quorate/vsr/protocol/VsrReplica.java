@@ -399,7 +399,8 @@ public final class VsrReplica implements ReplicaCore {
 
   private void onRecovery(NodeId from, Recovery question, Now now, Effects out) {
     Primary leading = primary;
-    if (amnesia.onRecovery(from, question, out) && leading != null) {
+    boolean asPrimary = leading != null && leading.admitsRecovery(from, question.nonce());
+    if (amnesia.onRecovery(from, question, asPrimary, out) && leading != null) {
       leading.onRecovery(from, now);
     }
   }

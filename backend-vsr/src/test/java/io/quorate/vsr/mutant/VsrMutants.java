@@ -409,4 +409,22 @@ final class VsrMutants {
     return SourceMutant.named("lead after the own removal (rule: Step down when removed)")
         .replace(VSR, REPLICA, "primary != null && !group.has(self)", "false");
   }
+
+  /** Old voters that missed the commit of a change let a replica recover. */
+  static SourceMutant recoveredAmongOldVoters() {
+    return SourceMutant.named("recover during an open change (rule: Recover in no configuration that may have ended)")
+        .replace(VSR, PRIMARY, "peers.halfHaveEchoed(next.voters(), asked + 1)", "true");
+  }
+
+  /** An answer from a voter that was removed counts for a quorum of the new voters. */
+  static SourceMutant removedVotersAnswerCounted() {
+    return SourceMutant.named("keep answers of earlier voters (rule: Count only answers of the present voters)")
+        .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = firstView + 1;\n      answers.clear();", "number = firstView + 1;");
+  }
+
+  /** New voters are asked for a number that earlier voters may have granted. */
+  static SourceMutant incarnationReusedByNewVoters() {
+    return SourceMutant.named("reuse an incarnation (rule: Count only answers of the present voters)")
+        .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
+  }
 }

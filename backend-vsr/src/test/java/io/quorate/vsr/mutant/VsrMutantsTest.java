@@ -20,6 +20,7 @@ import io.quorate.vsr.protocol.RestartTest;
 import io.quorate.vsr.protocol.StateTransferTest;
 import io.quorate.vsr.story.DamagedLogStoriesTest;
 import io.quorate.vsr.story.FullDiskStoriesTest;
+import io.quorate.vsr.story.LostDiskAndMembersTest;
 import io.quorate.vsr.story.MemberStoriesTest;
 import io.quorate.vsr.story.OutboxStoriesTest;
 import io.quorate.vsr.story.RecoveryStoriesTest;
@@ -203,6 +204,21 @@ final class VsrMutantsTest implements MutantSuite {
             RemovedPrimaryTest.class,
             "aRemovedPrimaryServesNoLeaseRead",
             "stale read"),
+        story(
+            VsrMutants.recoveredAmongOldVoters(),
+            LostDiskAndMembersTest.class,
+            "oldVotersThatMissedTheCommitDoNotRecoverALostDisk",
+            "speaks in view"),
+        story(
+            VsrMutants.removedVotersAnswerCounted(),
+            LostDiskAndMembersTest.class,
+            "anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters",
+            "speaks in view"),
+        story(
+            VsrMutants.incarnationReusedByNewVoters(),
+            AmnesiaTest.class,
+            "newVotersAreAskedWithANumberThatNoEarlierVotersGranted",
+            "greater than"),
         story(
             VsrMutants.corruptNacks(),
             DamagedLogStoriesTest.class,

@@ -2,6 +2,7 @@
 
 package io.quorate.vsr.protocol;
 
+import static io.quorate.vsr.protocol.Fixture.N1;
 import static io.quorate.vsr.protocol.Fixture.N2;
 import static io.quorate.vsr.protocol.Fixture.N3;
 import static io.quorate.vsr.protocol.Fixture.entries;
@@ -10,11 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.Members;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
 import io.quorate.vsr.message.VsrMessage.Prepares;
@@ -145,6 +149,15 @@ public final class AmnesiaTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).as("n3 has not granted 5").isEmpty();
     n1.receive(N3, answer(n1, 1, false)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
+  }
+
+  @Test // Rule: Count only answers of the present voters
+  public void newVotersAreAskedWithANumberThatNoEarlierVotersGranted() {
+    NodeId n4 = NodeId.of("n4");
+    Configuration next = Configuration.ofVoters(List.of(N1, N2, n4)).from(1_000_000);
+    Fixture n1 = lost().receive(N2, new Members(1_000_000, new GroupView(7, next))).persist();
+    n1.run(100).persist();
+    assertThat(n1.lastTo(n4, Recovery.class).incarnation()).isGreaterThan(1_000_000);
   }
 
   @Test // an answer from before the answerer lost its own disk is forgotten there

@@ -63,6 +63,13 @@ public final class Amnesia {
     }
     askAtNanos = now.monotonicNanos() + repeatNanos;
     number = Math.max(number, incarnations.numberOf(group.self()) + 1);
+    long firstView = group.configuration().firstEpoch();
+    if (number <= firstView) {
+      // These voters may not know the numbers that earlier ones granted, nor do those answers count.
+      // Rule: Count only answers of the present voters.
+      number = firstView + 1;
+      answers.clear();
+    }
     for (NodeId other : group.otherVoters()) {
       log.send(new Outgoing(other, new Recovery(log.view(), number, nonce)), out);
     }
@@ -72,9 +79,10 @@ public final class Amnesia {
    * Another replica has lost its disk. Answers only if it is healthy itself: it has, or follows,
    * the log of its view.
    *
+   * @param asPrimary whether this replica is the primary, and the sender may recover in its view
    * @return whether the sender is a new incarnation, whose promises are void
    */
-  public boolean onRecovery(NodeId from, Recovery question, Effects out) {
+  public boolean onRecovery(NodeId from, Recovery question, boolean asPrimary, Effects out) {
     boolean healthy =
         state.status() == Status.PRIMARY
             || (state.status() == Status.BACKUP && log.lastNormalView() == log.view());
@@ -95,7 +103,7 @@ public final class Amnesia {
                 incarnations.numberOf(from),
                 question.nonce(),
                 granted,
-                granted && state.status() == Status.PRIMARY,
+                granted && asPrimary,
                 incarnations.all())));
     return later;
   }
