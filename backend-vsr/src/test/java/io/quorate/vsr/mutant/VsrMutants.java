@@ -427,4 +427,10 @@ final class VsrMutants {
     return SourceMutant.named("reuse an incarnation (rule: Count only answers of the present voters)")
         .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
   }
+
+  /** A restart during a recovery goes back to a lower number than a member may know. */
+  static SourceMutant incarnationRestartsAtOne() {
+    return SourceMutant.named("forget the requested incarnation (rule: Number each recovery)")
+        .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = incarnations.numberOf(group.self()) + 1;", "number = 1;");
+  }
 }

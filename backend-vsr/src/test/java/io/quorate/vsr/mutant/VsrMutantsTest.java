@@ -220,6 +220,11 @@ final class VsrMutantsTest implements MutantSuite {
             "newVotersAreAskedWithANumberThatNoEarlierVotersGranted",
             "greater than"),
         story(
+            VsrMutants.incarnationRestartsAtOne(),
+            AmnesiaTest.class,
+            "aLaterStartTakesAHigherNumber",
+            "greater than"),
+        story(
             VsrMutants.corruptNacks(),
             DamagedLogStoriesTest.class,
             "twoCorruptCopiesOfACommittedOpWaitAndNeverLie",

@@ -144,11 +144,22 @@ public final class AmnesiaTest {
     n1.receive(N3, answer(n1, 1, false)).persist();
     long nonce = asked(n1).nonce();
     n1.receive(N2, new RecoveryResponse(1, 4, nonce, false, false, List.of())).persist().tick();
+    n1.persist();
     assertThat(asked(n1)).isEqualTo(new Recovery(1, 5, nonce));
     n1.receive(N2, answer(n1, 1, true)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).as("n3 has not granted 5").isEmpty();
     n1.receive(N3, answer(n1, 1, false)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
+  }
+
+  @Test // Rule: Number each recovery
+  public void aLaterStartTakesAHigherNumber() {
+    Fixture n1 = lost();
+    n1.receive(N2, new RecoveryResponse(1, 4, asked(n1).nonce(), false, false, List.of()));
+    n1.persist().tick().persist();
+    long known = asked(n1).incarnation();
+
+    assertThat(asked(n1.crashAndStart().persist()).incarnation()).isGreaterThan(known);
   }
 
   @Test // Rule: Count only answers of the present voters

@@ -62,7 +62,9 @@ public final class Amnesia {
       return;
     }
     askAtNanos = now.monotonicNanos() + repeatNanos;
-    number = Math.max(number, incarnations.numberOf(group.self()) + 1);
+    if (number == 0) {
+      number = incarnations.numberOf(group.self()) + 1;
+    }
     long firstView = group.configuration().firstEpoch();
     if (number <= firstView) {
       // These voters may not know the numbers that earlier ones granted, nor do those answers count.
@@ -70,6 +72,8 @@ public final class Amnesia {
       number = firstView + 1;
       answers.clear();
     }
+    // Stored before the request leaves, so that a later start never ends with a lower number.
+    incarnations.learn(new Incarnation(group.self(), number, nonce));
     for (NodeId other : group.otherVoters()) {
       log.send(new Outgoing(other, new Recovery(log.view(), number, nonce)), out);
     }
@@ -137,7 +141,6 @@ public final class Amnesia {
     for (RecoveryResponse each : answers.values()) {
       each.incarnations().forEach(incarnations::learn);
     }
-    incarnations.learn(new Incarnation(group.self(), number, nonce));
     Check.that(
         incarnations.numberOf(group.self()) == number,
         "incarnation %s is known, this is %s",
