@@ -125,11 +125,15 @@ final class HeadRepair {
    * Returns true while a member that is not asked for its term could still be elected with a lost
    * vote. If nothing can be committed without this replica, as when a group shrinks to two voters,
    * waiting would never end. Every election then needs the other voter, which has the leader's log.
+   *
+   * <p>A joint configuration need not be committed, because it includes all voters of the committed
+   * one before it. Its commit may need another recovering replica that waits for this one.
    */
   private boolean awaitsCommit() {
     ConfigurationHistory configurations = log.configurations();
     boolean committed =
-        log.commit() >= configurations.slot() && log.matches(log.commit(), log.term());
+        (log.commit() >= configurations.slot() || configurations.current().isJoint())
+            && log.matches(log.commit(), log.term());
     return log.votesLost()
         && !committed
         && configurations.current().quorumHolds(voter -> !voter.equals(state.self()));

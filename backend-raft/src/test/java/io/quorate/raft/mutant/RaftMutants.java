@@ -329,6 +329,17 @@ final class RaftMutants {
         .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
   }
 
+  /** Two recovering replicas wait for a commit that needs one of them. */
+  static SourceMutant jointConfigurationAwaited() {
+    return SourceMutant.named(
+            "wait for a joint configuration (rule: Ask the voters of a committed configuration)")
+        .replace(
+            RAFT,
+            "io.quorate.raft.protocol.HeadRepair",
+            "configurations.current().isJoint()",
+            "false");
+  }
+
   /** One answer from each voter ends the recovery, so a term can be missed. */
   static SourceMutant termsAskedOnce() {
     return SourceMutant.named("ask for terms once (rule: Ask twice after a lost disk)")

@@ -158,6 +158,11 @@ final class RaftMutantsTest implements MutantSuite {
             "aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite",
             "without the committed"),
         story(
+            RaftMutants.jointConfigurationAwaited(),
+            TwoLostDisksTest.class,
+            "recoveriesDoNotWaitForAJointConfigurationThatNeedsThem",
+            "the change is committed"),
+        story(
             RaftMutants.termsAskedOnce(),
             TwoLostDisksTest.class,
             "aTermThatOnlyOneSurvivorRemembersIsNotMissed",

@@ -14,6 +14,7 @@ import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,27 @@ public final class TwoLostDisksTest {
 
     assertThat(status(candidate).role()).isEqualTo(Role.FOLLOWER);
     assertThat(status(voter).role()).isEqualTo(Role.FOLLOWER);
+    s.check();
+  }
+
+  /** Two of the four voters that stay are recovering, so the change needs one of them. */
+  @Test // Rule: Ask the voters of a committed configuration
+  public void recoveriesDoNotWaitForAJointConfigurationThatNeedsThem() {
+    s.await(s.client(1).put(1, 1));
+    for (SimNode node : List.of(candidate, voter)) {
+      node.loseDisk();
+      link(node, survivor).dropKind("TermQuery");
+      s.restart(node);
+    }
+    s.run(SOON);
+    long joint = status(leader).lastSlot() + 2;
+    s.happens("remove " + bystander.id());
+    s.until(() -> status(leader).lastSlot() == joint, SOON, "the joint configuration is appended");
+    s.run(SOON);
+
+    s.heal();
+    s.until(() -> leader.commitSlot() > joint, SOON, "the change is committed");
+    s.await(s.client(1).put(1, 2));
     s.check();
   }
 
