@@ -412,25 +412,36 @@ final class VsrMutants {
 
   /** Old voters that missed the commit of a change let a replica recover. */
   static SourceMutant recoveredAmongOldVoters() {
-    return SourceMutant.named("recover during an open change (rule: Recover in no configuration that may have ended)")
+    return SourceMutant.named(
+            "recover during an open change (rule: Recover in no configuration that may have ended)")
         .replace(VSR, PRIMARY, "peers.halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
   /** An answer from a voter that was removed counts for a quorum of the new voters. */
   static SourceMutant removedVotersAnswerCounted() {
-    return SourceMutant.named("keep answers of earlier voters (rule: Count only answers of the present voters)")
-        .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = firstView + 1;\n      answers.clear();", "number = firstView + 1;");
+    return SourceMutant.named(
+            "keep answers of earlier voters (rule: Count only answers of the present voters)")
+        .replace(
+            VSR,
+            PROTOCOL + "recovery.Amnesia",
+            "number = firstView + 1;\n      answers.clear();",
+            "number = firstView + 1;");
   }
 
   /** New voters are asked for a number that earlier voters may have granted. */
   static SourceMutant incarnationReusedByNewVoters() {
-    return SourceMutant.named("reuse an incarnation (rule: Count only answers of the present voters)")
+    return SourceMutant.named(
+            "reuse an incarnation (rule: Count only answers of the present voters)")
         .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
   }
 
   /** A restart during a recovery goes back to a lower number than a member may know. */
   static SourceMutant incarnationRestartsAtOne() {
     return SourceMutant.named("forget the requested incarnation (rule: Number each recovery)")
-        .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = incarnations.numberOf(group.self()) + 1;", "number = 1;");
+        .replace(
+            VSR,
+            PROTOCOL + "recovery.Amnesia",
+            "number = incarnations.numberOf(group.self()) + 1;",
+            "number = 1;");
   }
 }

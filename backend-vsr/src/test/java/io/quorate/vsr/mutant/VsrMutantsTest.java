@@ -6,8 +6,8 @@ import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MemberMutants;
-import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;

@@ -67,7 +67,8 @@ public final class Amnesia {
     }
     long firstView = group.configuration().firstEpoch();
     if (number <= firstView) {
-      // These voters may not know the numbers that earlier ones granted, nor do those answers count.
+      // Answers from earlier voters do not count, and these voters may not know which numbers
+      // the earlier ones granted.
       // Rule: Count only answers of the present voters.
       number = firstView + 1;
       answers.clear();
