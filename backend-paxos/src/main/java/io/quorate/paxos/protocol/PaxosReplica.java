@@ -158,6 +158,8 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.Submitted submitted -> onSubmitted(submitted, now, out);
       case Event.ReadRequested read -> onRead(read.readId(), read.consistency(), now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
+      case Event.Loaded loaded when loaded.loadId() == Proposer.PREDECESSOR_LOAD ->
+          loaded.entries().forEach(log::readBack);
       case Event.Loaded loaded -> supplier.onLoaded(loaded, leader != null, out);
       case Event.Applied done -> {
         Check.that(done.slot() <= log.commit(), "applied %s, not decided", done.slot());

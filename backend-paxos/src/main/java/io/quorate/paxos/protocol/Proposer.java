@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * raises no ballot.
  */
 final class Proposer {
+  /** The id of this class's reads from the log; those of {@link Supplier} are positive. */
+  static final long PREDECESSOR_LOAD = -1;
+
   /** How often the wait for the answers to one ballot may double. */
   private static final int BACK_OFF_MAX = 3;
 
@@ -603,6 +606,7 @@ final class Proposer {
         out.trace(new Trace.Noted("paxos gap", "slot " + slot + " is filled with a no-op"));
       }
       if (!log.propose(slot, value, now, out)) {
+        loadPredecessor(slot, out);
         follow(null, "does not know what stands before slot " + slot, now, out);
         return;
       }
@@ -614,6 +618,17 @@ final class Proposer {
       log.appendControl(EntryKind.CONFIGURATION, members, now);
     }
     log.flush(now, out);
+  }
+
+  /**
+   * Reads the entry before a slot for the next attempt. After a restart, memory holds no entry
+   * before a damaged one.
+   */
+  private void loadPredecessor(long slot, Effects out) {
+    long before = slot - 1;
+    if (before > log.base().slot() && before <= log.durable()) {
+      out.load(PREDECESSOR_LOAD, before, before, 1);
+    }
   }
 
   /** Whether it has won, and its own log and promise are durable: time to lead. */

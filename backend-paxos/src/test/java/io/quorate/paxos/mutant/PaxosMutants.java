@@ -398,6 +398,12 @@ final class PaxosMutants {
         "unanswered");
   }
 
+  /** A proposer never learns the hash to which it must link a no-op. */
+  static SourceMutant predecessorNotLoaded() {
+    return mutant(
+        "give up if an entry is only on disk", PROPOSER, "loadPredecessor(slot, out);", "");
+  }
+
   /** A proposer leads although the values that it found do not name it as a voter. */
   static SourceMutant nonVoterLeads() {
     return mutant(

@@ -130,6 +130,11 @@ final class PaxosMutantsTest implements MutantSuite {
             "aPromiseFromALostDiskDoesNotElectALaterAttempt",
             "without the committed"),
         story(
+            PaxosMutants.predecessorNotLoaded(),
+            ProposeTest.class,
+            "aDamagedValueIsReplacedBehindAnEntryThatIsOnlyOnDisk",
+            "the read of slot 1"),
+        story(
             PaxosMutants.oldAttemptRevived(),
             ProposeTest.class,
             "anOldAttemptBeyondAGapIsNotRevived",

@@ -155,6 +155,24 @@ public final class ProposeTest {
     assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
   }
 
+  @Test
+  public void aDamagedValueIsReplacedBehindAnEntryThatIsOnlyOnDisk() {
+    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
+    Entry first = f.entry(1);
+    f.damaged(2).start();
+    long ballot = f.bid();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    assertThat(f.out().loads).as("the read of slot 1").hasSize(1);
+
+    f.step(new Event.Loaded(f.out().loads.getFirst().loadId(), List.of(first)));
+    ballot = f.pass(5_000).bid();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(2).parentHash()).isEqualTo(first.hash());
+  }
+
   @Test // the log goes on behind what is decided, whether memory still has that or not
   public void aNoOpFollowsADecidedSlotThatIsNoLongerInMemory() {
     PaxosConfig tiny =

@@ -59,6 +59,9 @@ public final class PaxosLog {
   /** The end of what is decided: the window need not have that entry any more. */
   private @Nullable LogHead decided;
 
+  /** An entry that was read back because a value must be linked to it. */
+  private @Nullable LogHead readBack;
+
   /** The one behind which the log began last. */
   private @Nullable SnapshotRef snapshot;
 
@@ -437,6 +440,11 @@ public final class PaxosLog {
     return true;
   }
 
+  /** Remembers an entry from the disk, so that {@link #propose} can link the next slot to it. */
+  public void readBack(Entry entry) {
+    readBack = LogHead.of(entry);
+  }
+
   /** Returns the chain hash of a slot, or null if it is not in memory. */
   public @Nullable ChainHash hashAt(long slot) {
     ChainHash known = entries.hashAt(slot);
@@ -461,6 +469,10 @@ public final class PaxosLog {
     LogHead end = decided;
     if (end != null && end.slot() == slot) {
       return end;
+    }
+    LogHead read = readBack;
+    if (read != null && read.slot() == slot && matches(slot, read.epoch())) {
+      return read;
     }
     SnapshotRef behind = snapshot;
     return slot != base().slot() || (slot > 0 && (behind == null || behind.slot() != slot))
