@@ -4,6 +4,7 @@ package io.quorate.raft.mutant;
 
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
@@ -13,7 +14,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Random election storms find the bugs that need a rare message order. */
+/** Random faults find the bugs that need a rare message order or a second group. */
 @Tag("full")
 final class RaftStormMutantsTest implements MutantSuite {
 
@@ -26,9 +27,22 @@ final class RaftStormMutantsTest implements MutantSuite {
     }
   }
 
+  /** Replicas of a second group connect to a group of three. */
+  static final class OtherGroups implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation calls = Simulation.of(RaftWorlds.swarm()).faults("other-group").nodes(3);
+      return calls.time(Duration.ofSeconds(20)).seed(seed).run().failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        new MutantCase(
+            MemberMutants.groupIdIgnored(),
+            new Worlds(OtherGroups.class, 1, 50),
+            "of another group"),
         new MutantCase(
             RaftMutants.voteDuringLease(),
             new Worlds(StormsOfThree.class, 1, 150),

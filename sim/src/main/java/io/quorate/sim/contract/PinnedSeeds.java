@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** Replays seeds that found a bug before some of today's fault families existed. */
 public final class PinnedSeeds {
-  private static final Set<String> LATER_FAMILIES = Set.of("election", "drift");
+  private static final Set<String> LATER_FAMILIES = Set.of("election", "drift", "other-group");
 
   private PinnedSeeds() {}
 

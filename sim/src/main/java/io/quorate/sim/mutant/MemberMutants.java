@@ -40,6 +40,13 @@ public final class MemberMutants {
             "return Fate.AHEAD;");
   }
 
+  /** A replica believes any peer that has the right names. */
+  public static SourceMutant groupIdIgnored() {
+    return SourceMutant.named("ignore the group id of a peer")
+        .replace(
+            CORE, "io.quorate.core.members.PeerCheck", "if (isOfOtherGroup()) {", "if (false) {");
+  }
+
   /** The next leader may have begun to undo what this one builds on. */
   public static SourceMutant twoChangesAtOnce() {
     return SourceMutant.named(

@@ -328,6 +328,11 @@ public final class SimNode implements VirtualHost.Machine {
     return known != null && known.hasForgotten();
   }
 
+  /** Returns what the running replica knows of its group; null if it does not run. */
+  public @Nullable Membership membership() {
+    return replica == null || paused ? null : members;
+  }
+
   /** Whether all others remember the present start of this one. */
   public boolean isKnownToAll() {
     Membership known = members;

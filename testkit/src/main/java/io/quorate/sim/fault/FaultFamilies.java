@@ -34,7 +34,8 @@ public final class FaultFamilies {
           "takeover",
           "reset",
           "election",
-          "drift");
+          "drift",
+          "other-group");
 
   /** Families that only concern protocols whose log is in an object store. */
   public static final List<String> STORE =
@@ -204,6 +205,8 @@ public final class FaultFamilies {
       case "members" ->
           fault(FaultKind.CHANGE_MEMBERS, at, "-", "-", random.between(1, 1 << 30), 0);
       case "reset" -> fault(FaultKind.RESET, at, node, "-", 0, 0);
+      case "other-group" ->
+          fault(FaultKind.OTHER_GROUP, at, node, "-", random.between(1, 1 << 30), 0);
       case "drift" -> {
         long ppm = random.chance(0.8) ? DRIFT_PPM_MAX : random.between(0, DRIFT_PPM_MAX);
         yield fault(FaultKind.DRIFT, at, node, "-", random.chance(0.5) ? ppm : -ppm, 0);

@@ -139,6 +139,10 @@ public final class FaultInjector {
       case STEP_CLOCK -> each(fault.place(), node -> node.clock().step(fault.amount()));
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
       case RESET -> each(fault.place(), node -> breakConnections(fault, node));
+      case OTHER_GROUP -> {
+        OtherGroup other = new OtherGroup(cluster.members(), new SimRandom(fault.amount()));
+        each(fault.place(), node -> other.connectTo(node, world));
+      }
       case WRITE -> calls.write(Long.parseLong(fault.place()));
       case READ -> calls.read();
       case STORE_LOSE_ANSWER -> bucket(fault).faults().loseNextAnswer();

@@ -142,7 +142,9 @@ public enum FaultKind {
   /** Causes elections and holds their messages until later events; {@code amount} is its seed. */
   ELECTION_STORM("election-storm", "election"),
   /** The clocks of a replica run fast by {@code amount} millionths, or slow if it is negative. */
-  DRIFT("drift", "drift");
+  DRIFT("drift", "drift"),
+  /** Replicas of another group with the same names connect; {@code amount} is its seed. */
+  OTHER_GROUP("other-group", "other-group");
 
   private final String word;
   private final String family;
@@ -172,7 +174,7 @@ public enum FaultKind {
       case STORE_LATE, STORE_CONFLICT, STORE_HOLD, STORE_FULL, STORE_DENY -> true;
       case CRASH_WITHIN, RESTART, STEP_CLOCK, HEAL, RESET, DROP, STORE_LOSE_ANSWER -> false;
       case FAIL_SYNC, FAIL_READ, LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> false;
-      case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT, DRIFT -> false;
+      case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT, DRIFT, OTHER_GROUP -> false;
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS, WRITE, READ -> false;
     };
   }
@@ -212,7 +214,7 @@ public enum FaultKind {
       case CRASH_WITHIN, PAUSE, LOSE, ROT, LOSE_TAIL, LOSE_MARKER, ROLL_BACK -> true;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT, STORE_HOLD -> true;
       case ROT_ENTRY, ROT_HEADER, MISDIRECT, CHANGE_MEMBERS, DROP, DELAY -> true;
-      case ELECTION_STORM, DRIFT -> true;
+      case ELECTION_STORM, DRIFT, OTHER_GROUP -> true;
       default -> false;
     };
   }
