@@ -43,14 +43,13 @@ record PeerCheck(
   record Accepted(MembersRecord record) implements Verdict {}
 
   Verdict verdict() {
-    Place place = stored.place();
-    if (place.isOfOtherLine(theirs.admission())) {
-      return new Rejected(
-          (place.line() == 0 ? self : peer)
-              + " belongs to the group as it was before quorate recover --force-members: move its"
-              + " folder away, and have it join with quorate serve --join");
-    }
     String lostHere = Recollection.forgotten(ours, theirs.receiver());
+    if (stored.place().isOfOtherLine(theirs.admission())) {
+      // An empty directory does not know of the forced recovery either, and must be stopped.
+      return lostHere != null && stored.place().line() == 0 && mayHaveBootstrappedAgain()
+          ? lostData(lostHere)
+          : new Rejected(otherLine());
+    }
     if (isOfOtherGroup()) {
       return lostHere != null && mayHaveBootstrappedAgain()
           ? lostData(lostHere)
@@ -98,6 +97,24 @@ record PeerCheck(
   private boolean hasMetDirectory() {
     Met known = ours.receiver();
     return known != null && theirs.starts().contain(known.last());
+  }
+
+  /** Advises to move a directory away only if it is certain which of the two is outdated. */
+  private String otherLine() {
+    if (isOfOtherGroup()) {
+      return otherGroup(self, ours.identity(), peer, theirs);
+    }
+    long line = stored.place().line();
+    if (line != 0 && theirs.admission().line() != 0) {
+      return self
+          + " and "
+          + peer
+          + " continue from different runs of quorate recover --force-members. Stop the one that"
+          + " is from the earlier run, and have it join with an empty data directory";
+    }
+    return (line == 0 ? self : peer)
+        + " belongs to the group as it was before quorate recover --force-members: move its"
+        + " folder away, and have it join with quorate serve --join";
   }
 
   private String unproven() {

@@ -9,6 +9,9 @@ import io.quorate.api.Role;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
 import java.util.List;
@@ -41,7 +44,17 @@ final class OtherGroupTest {
     }
 
     Membership start() {
-      replica = Membership.read(this, self, ALL, random.nextLong());
+      return start(ALL);
+    }
+
+    /** Starts on an empty directory, as a replica that is to join a group. */
+    void startToJoin() {
+      disk = null;
+      start(List.of());
+    }
+
+    private Membership start(List<NodeId> members) {
+      replica = Membership.read(this, self, members, random.nextLong());
       replica.begin(
           () -> new ReplicaStatus(self, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
       return replica;
@@ -82,6 +95,12 @@ final class OtherGroupTest {
     n4.replica.committed(60, changed);
     assertThat(n4.handshake(member)).isNull();
     return n4;
+  }
+
+  private static void force(Node survivor, long slot, long line) {
+    byte[] alone = Configuration.ofVoters(List.of(survivor.self)).encode();
+    survivor.replica.goOnAlone(
+        Entry.control(EntryKind.CONFIGURATION, slot, 3, 1, 0, ChainHash.ROOT, alone), line);
   }
 
   private static void assertRejectedWithoutTrace(Node production, Node other, String reason) {
@@ -184,6 +203,45 @@ final class OtherGroupTest {
     assertRejectedWithoutTrace(survivor, n2, "another group");
 
     assertThat(n2.start().aside()).contains("n1 remembers start 1");
+  }
+
+  @Test
+  void aSurvivorStopsEmptyDisksAlsoAfterAForcedRecovery() {
+    for (GroupIdentity id : List.of(TEST, GroupIdentity.UNKNOWN)) {
+      Node survivor = group(PRODUCTION).getFirst();
+      force(survivor, 7, 4711);
+      survivor.replica.committed(9, Configuration.ofVoters(ALL));
+      Node joined = new Node(N2, PRODUCTION);
+      joined.startToJoin();
+      assertThat(survivor.handshake(joined)).isNull();
+      Node empty = new Node(N2, id);
+
+      assertRejectedWithoutTrace(survivor, empty, "n2 belongs to");
+
+      assertThat(empty.start().aside()).contains("n1 remembers start 1");
+    }
+  }
+
+  @Test
+  void aRestoredReplicaIsNotReportedAsOlderThanAForcedRecoveryOfTheLostGroup() {
+    Node lost = group(PRODUCTION).getLast();
+    force(lost, 7, 4711);
+    Node restored = new Node(N1, GroupIdentity.UNKNOWN);
+    RestoredMembers.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
+    restored.start();
+
+    assertRejectedWithoutTrace(restored, lost, "n2 belongs to another group");
+    assertRejectedWithoutTrace(lost, restored, "n1 belongs to another group");
+  }
+
+  @Test
+  void theSurvivorOfASecondForcedRecoveryIsNotReportedAsOutdated() {
+    List<Node> group = group(PRODUCTION);
+    force(group.getFirst(), 7, 4711);
+    force(group.getLast(), 9, 4713);
+
+    assertRejectedWithoutTrace(group.getFirst(), group.getLast(), "different runs");
+    assertRejectedWithoutTrace(group.getLast(), group.getFirst(), "different runs");
   }
 
   @Test
