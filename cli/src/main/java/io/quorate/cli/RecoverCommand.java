@@ -141,8 +141,9 @@ final class RecoverCommand implements Callable<Integer> {
             : "start it with: "
                 + serve(self)
                 + "\n"
-                + "then let others join: quorate admin add, and quorate serve --join with an empty"
-                + " data directory; those who were members before are refused");
+                + "then add members: start each with quorate serve --join and an empty data"
+                + " directory, and run quorate admin add. The old directories of former members are"
+                + " refused");
     talk.flush();
     out.flush();
     return 0;
