@@ -37,7 +37,8 @@ public final class Numbering {
    * @param index the last index in the data
    */
   public static long floor(long nowSecond, long writtenSecond, long epoch, long index) {
-    // An earlier recovery with a wrong clock has put the group ahead of the time, and it stays so.
+    // An earlier recovery with a wrong clock has put the group ahead of the time. Only the lead
+    // that was left when the data was written is known, so later data gives a lower floor.
     long lead = Math.max(0, epoch / PER_SECOND - writtenSecond);
     long clock = nowSecond + lead;
     long reached = Math.max(writtenSecond + lead, index / PER_SECOND);
