@@ -58,7 +58,7 @@ public record IdentityRows(GroupIdentity current, List<GroupIdentity> ids, List<
     if (!row.nonce.equals(CURRENT)) {
       return encoded;
     }
-    Nonce earlier = new Nonce(RESERVED, row.ttlNanos);
+    Nonce earlier = new Nonce(RESERVED, row.id);
     return SessionCodec.encode(
         new Session(
             row.id,
