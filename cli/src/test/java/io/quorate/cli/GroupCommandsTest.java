@@ -227,7 +227,7 @@ class GroupCommandsTest {
     assertThat(table.code()).isZero();
     assertThat(table.out()).contains("NODE", "n1", "n2", "n3");
     assertThat(table.out()).as("the table, and a detail of each").hasLineCount(7);
-    assertThat(table.out()).contains("n3  patience: ");
+    assertThat(table.out()).contains("n3  group id: ", "; patience: ");
     assertThat(json.get("leader").textValue()).isEqualTo(leader.value());
     assertThat(json.get("replicas")).hasSize(3);
     assertThat(json.get("replicas").get(0).get("counters").has("commands_applied")).isTrue();

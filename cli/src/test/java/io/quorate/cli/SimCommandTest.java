@@ -167,13 +167,13 @@ class SimCommandTest {
     Path kept = folder.resolve("kept run.txt");
 
     CommandRun run =
-        hasty("--seed", "2..9", "--time", "5s", "--trace", kept.toString(), "--minimise", "20s");
+        hasty("--seed", "4..9", "--time", "5s", "--trace", kept.toString(), "--minimise", "20s");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.out())
         .contains(": FAILED at ")
         .contains("that is not durable on a quorum of ")
-        .contains("  ./quorate sim --backend hasty --seed 2 --time 5s --faults swarm\n")
+        .contains("  ./quorate sim --backend hasty --seed 4 --time 5s --faults swarm\n")
         .contains("  smaller: ")
         .contains("0 faults instead of ")
         .contains("  ./quorate sim --backend hasty --scenario '" + kept + "'\n")
@@ -181,7 +181,7 @@ class SimCommandTest {
     String text = Files.readString(kept);
     assertThat(text)
         .startsWith("# failed: ")
-        .contains("\nseed 2\ntime ")
+        .contains("\nseed 4\ntime ")
         .contains("\nbase swarm\n")
         .contains("VIOLATION")
         .doesNotContain("\nat ");
@@ -235,12 +235,12 @@ class SimCommandTest {
 
   @Test
   void aFailureEndsTheCommandUnlessItIsToGoOn() {
-    CommandRun ended = hasty("--seed", "2..4", "--time", "2s", "--minimise", "none");
-    CommandRun went = hasty("--seed", "2..4", "--time", "2s", "--minimise", "none", "--keep-going");
+    CommandRun ended = hasty("--seed", "4..6", "--time", "2s", "--minimise", "none");
+    CommandRun went = hasty("--seed", "4..6", "--time", "2s", "--minimise", "none", "--keep-going");
 
-    assertThat(ended.out()).contains("seed 2: FAILED").doesNotContain("seed 3: ", "seed 4: ");
+    assertThat(ended.out()).contains("seed 4: FAILED").doesNotContain("seed 5: ", "seed 6: ");
     assertThat(ended.out()).contains("0 worlds of 2 s held, 1 failed");
-    assertThat(went.out()).contains("seed 2: FAILED", "seed 3: ", "seed 4: ");
+    assertThat(went.out()).contains("seed 4: FAILED", "seed 5: ", "seed 6: ");
     assertThat(went.code()).isEqualTo(1);
   }
 

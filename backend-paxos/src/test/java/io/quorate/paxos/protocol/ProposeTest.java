@@ -160,7 +160,7 @@ public final class ProposeTest {
     Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
     Entry first = f.entry(1);
     f.damaged(2).start();
-    long ballot = f.bid();
+    long ballot = f.pass(5_000).bid();
     f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
     assertThat(f.out().loads).as("the read of slot 1").hasSize(1);
 

@@ -255,6 +255,6 @@ final class VsrMutantsTest implements MutantSuite {
   }
 
   private static MutantCase swarm(SourceMutant mutant, long seed) {
-    return new MutantCase(mutant, new Worlds(Swarm.class, seed, 6), "");
+    return new MutantCase(mutant, new Worlds(Swarm.class, seed, 30), "");
   }
 }

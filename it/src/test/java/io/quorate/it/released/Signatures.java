@@ -172,6 +172,13 @@ final class Signatures {
       return List.of("is no longer public");
     }
     SortedSet<String> current = describe(type, true);
+    // An inherited generic method can still be called after an override with concrete types.
+    for (Class<?> each : type.getInterfaces()) {
+      Stream.of(each.getMethods())
+          .filter(Method::isDefault)
+          .map(Signatures::signature)
+          .forEach(current::add);
+    }
     List<String> callable = current.stream().map(Signatures::unrestricted).toList();
     List<String> changes = new ArrayList<>();
     for (String line : recorded) {

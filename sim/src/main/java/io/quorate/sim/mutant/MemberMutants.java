@@ -8,13 +8,13 @@ public final class MemberMutants {
    * Where removed replicas are found out as they greet others; what comes after that is tried
    * without it.
    */
-  public static final String GREETING = "io.quorate.core.members.Membership";
+  public static final String GREETING = "io.quorate.core.members.PeerCheck";
 
   /** How. */
-  public static final String ADMIT = "String stranger = admit(from, theirs.admission());";
+  public static final String ADMIT = "Verdict verdict = checkMembers();";
 
   /** Not at all. */
-  public static final String ADMIT_ALL = "String stranger = null;";
+  public static final String ADMIT_ALL = "Verdict verdict = null;";
 
   private static final String CORE = "core";
 

@@ -379,6 +379,8 @@ final class GrpcGatewayTest {
             gateway.flush();
             if (answers.refusals().containsKey(next[0])) {
               overloaded.add(next[0]);
+            } else {
+              overloaded.clear(); // the queue still drains
             }
             next[0]++;
             return overloaded.size() > 20;
