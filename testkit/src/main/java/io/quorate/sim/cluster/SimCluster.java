@@ -301,6 +301,19 @@ public final class SimCluster {
     return client(name, clientOptions, List.of());
   }
 
+  /**
+   * Returns a client that, like a real one, does not know the machines that wait to be added.
+   * Dozens of them can pile up, and a watch would wait at each in turn.
+   */
+  public LogClient clientOfMembers(String name, ClientOptions clientOptions) {
+    return client(name, clientOptions, new SimConnections(this, name, this::admitted));
+  }
+
+  private List<NodeId> admitted() {
+    List<NodeId> admitted = present().stream().filter(id -> !node(id).waitsToJoin()).toList();
+    return admitted.isEmpty() ? present() : admitted;
+  }
+
   /** A client that outlives groups: each call goes to the group that is current at that time. */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One client's connections to all replicas: ordered, lost with either end, never repeating. */
@@ -26,21 +27,25 @@ final class SimConnections implements GatewayDirectory {
   private final World world;
   private final SimNetwork network;
   private final String client;
-  private final List<NodeId> known;
+  private final Supplier<List<NodeId>> known;
   private final Map<NodeId, Connection> connections = new TreeMap<>();
   private boolean closed;
 
   SimConnections(SimCluster cluster, String client, List<NodeId> known) {
+    this(cluster, client, known.isEmpty() ? cluster::present : () -> List.copyOf(known));
+  }
+
+  SimConnections(SimCluster cluster, String client, Supplier<List<NodeId>> known) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.network = cluster.network();
     this.client = client;
-    this.known = List.copyOf(known);
+    this.known = known;
   }
 
   @Override
   public List<NodeId> nodes() {
-    return known.isEmpty() ? cluster.present() : known;
+    return known.get();
   }
 
   @Override

@@ -333,6 +333,12 @@ public final class SimNode implements VirtualHost.Machine {
     return replica == null || paused ? null : members;
   }
 
+  /** Returns true if this machine was started to join the group, and has not been added. */
+  boolean waitsToJoin() {
+    Membership known = members;
+    return known != null && !known.isMember();
+  }
+
   /** Whether all others remember the present start of this one. */
   public boolean isKnownToAll() {
     Membership known = members;

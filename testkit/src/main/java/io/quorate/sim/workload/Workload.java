@@ -72,7 +72,8 @@ public final class Workload implements Work {
     errands = asked;
     if (options.advanced()) {
       standby = new Standby(world, to, own);
-      watcher = new WatchClient(world, to.client("watcher", options.client()), own.events());
+      watcher =
+          new WatchClient(world, to.clientOfMembers("watcher", options.client()), own.events());
       reconfigurations = new Reconfigurations(world, to, options);
     }
     for (int i = 1; i <= options.clients(); i++) {
