@@ -44,7 +44,10 @@ public final class MemberMutants {
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            CORE, "io.quorate.core.members.PeerCheck", "if (isOfOtherGroup()) {", "if (false) {");
+            CORE,
+            "io.quorate.core.members.PeerCheck",
+            "ours.identity().conflictsWith(theirs.identity()) &&",
+            "false &&");
   }
 
   /** The next leader may have begun to undo what this one builds on. */
