@@ -21,7 +21,7 @@ final class ClientMutantsTest implements MutantSuite {
         swarm(ClientMutants.sessionIgnoresOpenAttempt(), 4, APPLIED),
         swarm(ClientMutants.oneShotIgnoresOpenAttempt(), 19, APPLIED),
         swarm(ClientMutants.ticketIgnored(), 3, APPLIED),
-        swarm(ClientMutants.skippedIsApplied(), 172, "was said to have taken effect"),
+        swarm(ClientMutants.skippedIsApplied(), 172, "was reported as applied"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"));
   }

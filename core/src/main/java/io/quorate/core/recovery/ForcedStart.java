@@ -115,7 +115,7 @@ public final class ForcedStart {
       throw new Backend.CannotRecover(
           "the log of "
               + self
-              + " is damaged, and nobody is left to repair it: choose another survivor, or restore"
+              + " is damaged, and no peer is left to repair it: choose another survivor, or restore"
               + " a backup");
     }
     return new ForcedStart(backend, self, membership, log, found, nowSecond);

@@ -119,7 +119,7 @@ public final class HttpEffects implements EffectHandler {
         requests,
         (payload, answer) -> null,
         (payload, answer) -> {
-          throw new GivenUp("the receiver refused it: " + said(answer));
+          throw new GivenUp("the receiver refused it: " + describe(answer));
         },
         Set.of(),
         DEFAULT_REFUSALS);
@@ -191,7 +191,7 @@ public final class HttpEffects implements EffectHandler {
       }
       long pauseNanos = TimeUnit.SECONDS.toNanos(retryAfterSeconds(answer));
       if (pauseNanos <= 0 || pauseNanos >= deadlineNanos - System.nanoTime()) {
-        throw new IOException("the answer is neither a success nor a refusal: " + said(answer));
+        throw new IOException("the answer is neither a success nor a refusal: " + describe(answer));
       }
       TimeUnit.NANOSECONDS.sleep(pauseNanos);
     }
@@ -206,7 +206,10 @@ public final class HttpEffects implements EffectHandler {
       return done.command(payload, answer);
     }
     throw new IOException(
-        "the request was redirected (" + redirect + ") to a GET, which returned " + said(answer));
+        "the request was redirected ("
+            + redirect
+            + ") to a GET, which returned "
+            + describe(answer));
   }
 
   private static int statusThatChangedTheMethod(HttpResponse<byte[]> answer) {
@@ -229,7 +232,7 @@ public final class HttpEffects implements EffectHandler {
     return '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  private static String said(HttpResponse<byte[]> answer) {
+  private static String describe(HttpResponse<byte[]> answer) {
     byte[] body = answer.body();
     String text =
         new String(body, 0, Math.min(body.length, SAID_BYTES_MAX), StandardCharsets.UTF_8)

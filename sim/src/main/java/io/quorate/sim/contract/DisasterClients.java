@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that keep running across all recoveries, and the checks of what they are told. Each
- * writes unique words through a session; one more client watches the events.
+ * Clients that keep running across all recoveries, and the checks of their results. Each writes
+ * unique words through a session; one more client watches the events.
  */
 final class DisasterClients {
   static final List<String> WRITERS = List.of("c1", "c2", "c3");
@@ -40,7 +40,7 @@ final class DisasterClients {
   private final List<Writer> writers = new ArrayList<>();
   private final ReplicatedLog reader;
 
-  /** What each index was acknowledged for, by any group. */
+  /** The command acknowledged at each index, by any group. */
   private final Map<Long, String> acknowledged = new HashMap<>();
 
   /** Acknowledged words that the current group must have, by index. */

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-/** What happens to a group between two {@link Disasters}: crashes, lost disks, new members. */
+/** Faults and changes between two {@link Disasters}: crashes, lost disks, new members. */
 final class GroupLife {
   private static final long SECOND = 1_000_000_000;
   private static final int WAIT_SECONDS_MAX = 60;

@@ -201,10 +201,10 @@ final class ElectionMessages implements SimNetwork.Interceptor, World.Listener {
   @Override
   public void told(TraceKind kind, String at, Object what) {
     holds.told(kind, at, what);
-    if (what instanceof ToldRole told) {
+    if (what instanceof ToldRole event) {
       NodeId node = NodeId.of(at);
-      views.onRole(node, told.change());
-      if (told.change().role() == Role.CANDIDATE && random.chance(slowDiskRate)) {
+      views.onRole(node, event.change());
+      if (event.change().role() == Role.CANDIDATE && random.chance(slowDiskRate)) {
         world.after(0, () -> slowDisk(cluster.node(node)));
       }
     }

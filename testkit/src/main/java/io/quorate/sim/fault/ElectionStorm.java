@@ -163,7 +163,7 @@ final class ElectionStorm implements World.Listener {
       if (ElectionMessages.bringsEntries(what)) {
         signal(Signal.ENTRIES);
       }
-    } else if (what instanceof ToldRole told && told.change().role() == Role.LEADER) {
+    } else if (what instanceof ToldRole event && event.change().role() == Role.LEADER) {
       signal(Signal.NEW_LEADER);
     }
   }

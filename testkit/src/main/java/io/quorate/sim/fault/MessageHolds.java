@@ -102,8 +102,8 @@ final class MessageHolds implements World.Listener {
       List<HeldMessage> lost = holds.stream().filter(hold -> hold.to.value().equals(at)).toList();
       holds.removeAll(lost);
       lost.forEach(this::end);
-    } else if (what instanceof ToldRole told) {
-      onRole(at, told.change());
+    } else if (what instanceof ToldRole event) {
+      onRole(at, event.change());
     }
   }
 

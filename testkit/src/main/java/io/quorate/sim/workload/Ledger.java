@@ -340,7 +340,7 @@ public final class Ledger implements SimKv.Watcher {
       }
       case DONE_WITHOUT_RESULT -> {
         if (index == null) {
-          world.fail(operation + " was said to have taken effect, but did not");
+          world.fail(operation + " was reported as applied, but is not in the log");
         }
       }
       case DONE -> {

@@ -162,9 +162,9 @@ public record WorkloadOptions(
   }
 
   private WorkloadOptions with(
-      int number, ClientOptions patience, boolean beside, boolean timersAndEffects, boolean more) {
+      int clients, ClientOptions client, boolean neighbours, boolean errands, boolean advanced) {
     return new WorkloadOptions(
-        number,
+        clients,
         thinkMeanNanos,
         inFlightMax,
         keys,
@@ -176,9 +176,9 @@ public record WorkloadOptions(
         sessionExpiry,
         sessionEndRate,
         adminMeanNanos,
-        patience,
-        beside,
-        timersAndEffects,
-        more);
+        client,
+        neighbours,
+        errands,
+        advanced);
   }
 }

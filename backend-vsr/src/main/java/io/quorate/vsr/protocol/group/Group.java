@@ -108,7 +108,7 @@ public final class Group {
    * Places the founding voters in the term of a replica's own view. They normally decide in the
    * first term, but a group that is restored from a backup starts in a later one, and its log does
    * not name that term. A replica enters only views of its own configuration's term, so the view
-   * does. The result has a slot above 0, so that replicas without a view can be told.
+   * does. The result has a slot above 0, so that it is sent to replicas without a view.
    *
    * @return {@code members} itself if the voters have changed, or the view is in the first term
    */
