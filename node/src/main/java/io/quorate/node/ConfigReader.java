@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
@@ -146,6 +147,7 @@ final class ConfigReader {
     Optional<BackupSchedule> backup =
         root.has("backup") ? Optional.ofNullable(checked(this::backup)) : Optional.empty();
     ServeSettings serve = serve();
+    ApplyOptions stateMachine = StateMachineSection.read(root.section("state-machine"));
 
     String backend = root.clusterWide().name("backend", "", backendNames());
     Module protocol = backend(backend);
@@ -178,7 +180,8 @@ final class ConfigReader {
         document.effective(ConfigSource.ROOT),
         List.of(protocol, transport, storage),
         backup,
-        serve);
+        serve,
+        stateMachine);
   }
 
   private GroupId groupId() {

@@ -5,6 +5,7 @@ package io.quorate.node;
 import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
@@ -35,6 +36,7 @@ public final class QuorateConfig {
   private final List<Module> plugins;
   private final Optional<BackupSchedule> backup;
   private final ServeSettings serve;
+  private final ApplyOptions stateMachine;
 
   QuorateConfig(
       NodeId node,
@@ -49,7 +51,9 @@ public final class QuorateConfig {
       String effective,
       List<Module> plugins,
       Optional<BackupSchedule> backup,
-      ServeSettings serve) {
+      ServeSettings serve,
+      ApplyOptions stateMachine) {
+    this.stateMachine = stateMachine;
     this.node = node;
     this.group = group;
     this.joins = joins;
@@ -187,6 +191,11 @@ public final class QuorateConfig {
 
   Optional<BackupSchedule> backupSchedule() {
     return backup;
+  }
+
+  /** Returns the settings of {@code quorate.state-machine}. */
+  ApplyOptions stateMachine() {
+    return stateMachine;
   }
 
   /** What {@code quorate serve} does besides. */

@@ -34,6 +34,7 @@ import io.quorate.core.runtime.RoleWatch;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.session.SessionLimits;
+import io.quorate.core.verify.PeerCodec;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
@@ -80,6 +81,9 @@ public final class QuorateNode implements AutoCloseable {
 
   /** How long {@link #close()} waits for another replica to take over. */
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
+
+  /** How long it waits for a majority to confirm the last results. */
+  private static final Duration SAVE_RESULTS_MAX = Duration.ofSeconds(1);
 
   /** How long it waits for a store to take it off the list of those who run. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
@@ -196,7 +200,7 @@ public final class QuorateNode implements AutoCloseable {
                   addresses,
                   config.agreement(),
                   config.settingsAgreement(),
-                  backend.codec()));
+                  new PeerCodec(backend.codec())));
       ActorHost host = new ThreadHost(clock);
       Observer observer = new LoggingObserver(config.group(), config.node());
       @Nullable RoleWatch watch = roles.isEmpty() ? null : new RoleWatch(roles, observer);
@@ -375,7 +379,9 @@ public final class QuorateNode implements AutoCloseable {
         observer,
         members,
         app.effects(),
-        app.tracer());
+        app.tracer(),
+        config.stateMachine(),
+        opened.results());
   }
 
   private RuntimeLimits limits() {
@@ -499,6 +505,7 @@ public final class QuorateNode implements AutoCloseable {
     if (ending == null) {
       return;
     }
+    saveResults(ending);
     handOver(ending);
     leave(ending);
     ending.network().stopServing();
@@ -528,6 +535,18 @@ public final class QuorateNode implements AutoCloseable {
     ending.objects().close();
     ending.storage().close();
     running = null;
+  }
+
+  private static void saveResults(Running ending) {
+    CountDownLatch saved = new CountDownLatch(1);
+    ending.replica().saveResults(saved::countDown);
+    try {
+      if (!saved.await(SAVE_RESULTS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
+        LOG.debug("the last results were not verified before the shutdown");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void handOver(Running ending) {

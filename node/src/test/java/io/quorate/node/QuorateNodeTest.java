@@ -20,6 +20,7 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.MessageCodec;
@@ -138,7 +139,8 @@ class QuorateNodeTest {
         config.effective(),
         plugins,
         Optional.empty(),
-        config.serve());
+        config.serve(),
+        ApplyOptions.DEFAULT);
   }
 
   @Test
@@ -296,7 +298,8 @@ class QuorateNodeTest {
             config.effective(),
             List.of(),
             Optional.empty(),
-            config.serve());
+            config.serve(),
+            ApplyOptions.DEFAULT);
 
     assertThatThrownBy(() -> Guice.createInjector(new QuorateModule(without, new Nothing())))
         .isInstanceOf(CreationException.class)

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * lock         held by the process that uses the directory
  * marker       the sync marker, see docs/adr/0002-rocksdb-log.md
  * members      the group's members, and the starts of this one and of others
+ * results      hashes of the latest results, to compare the next replay with
  * log/         entries and hard state, in RocksDB or in segment files
  * snapshots/   one file a snapshot
  * native/      RocksDB's native code, where temporary files cannot be written or executed
@@ -216,6 +217,10 @@ public final class DataDirectory implements AutoCloseable {
 
   Path members() {
     return path.resolve("members");
+  }
+
+  Path results() {
+    return path.resolve("results");
   }
 
   Path snapshots() {

@@ -90,6 +90,11 @@ public final class DiskStorage implements AutoCloseable {
     return directory;
   }
 
+  /** Returns the file with the hashes of the latest results. */
+  public SmallFile results() {
+    return new ResultsFile(directory.results());
+  }
+
   /** What the replica remembers of its group. */
   public SmallFile members() {
     return new MembersFile(directory.members());

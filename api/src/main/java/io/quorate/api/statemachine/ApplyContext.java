@@ -33,6 +33,15 @@ public interface ApplyContext {
   /** Randomness seeded by the group and the index: the same numbers on every replica. */
   RandomGenerator random();
 
+  /**
+   * Returns the version of the state machine that is active at this command; 1 until the group has
+   * activated another. It is the same on every replica and in every replay, so a changed rule can
+   * depend on it.
+   */
+  default int version() {
+    return 1;
+  }
+
   /** As {@link #timeNanos()}. */
   default Instant time() {
     return Times.instant(timeNanos());

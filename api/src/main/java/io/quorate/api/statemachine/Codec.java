@@ -34,8 +34,8 @@ public interface Codec<T> {
    * which a component has a value that this version does not know cannot be decoded, since a
    * command must not be executed in part.
    *
-   * <p><b>Warning:</b> a replica skips a command that it cannot decode, and so diverges from the
-   * replicas that can. Upgrade all replicas before submitting a new subtype, constant or component.
+   * <p>A replica stops at a logged command that it cannot decode. To prevent that, declare a new
+   * subtype, constant or component in {@link TypedStateMachine#requiredVersionTyped}.
    *
    * @return the same at each call
    * @throws IllegalArgumentException if a component has another type; the message names it

@@ -19,6 +19,11 @@ public interface QueryContext {
    */
   long timeNanos();
 
+  /** Returns the {@linkplain ApplyContext#version() version} that is active at {@link #index()}. */
+  default int version() {
+    return 1;
+  }
+
   /** As {@link #timeNanos()}. */
   default Instant time() {
     return Times.instant(timeNanos());

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * state must follow: no clock, no randomness, no threads, no iteration in hash order but what
  * {@link ApplyContext} gives.
  *
- * <p>All methods are called by one thread at a time; only {@link SnapshotSource#writeTo} and {@link
- * #frees} run beside further calls.
+ * <p>All methods are called by one thread at a time; only {@link SnapshotSource#writeTo}, {@link
+ * #frees} and {@link #requiredVersion} run concurrently with other calls.
+ *
+ * <p>To change a state machine that is in use, see {@code docs/upgrading.md}.
  */
 public interface StateMachine {
 
@@ -26,10 +28,37 @@ public interface StateMachine {
   }
 
   /**
-   * Version of the snapshot's content. {@link #restore} is given the version that wrote it; a
-   * replica that meets a higher one than its own refuses to start rather than guess.
+   * Returns the highest version that this code supports. Raise it with every change to commands,
+   * rules, results or the snapshot format.
+   *
+   * <p>The group activates a version with a log entry, once all voters support it. Until then, and
+   * when it replays older commands, the code must behave as before: see {@link
+   * ApplyContext#version()}. A replica stops at an entry or a snapshot of a higher version.
    */
   default int version() {
+    return 1;
+  }
+
+  /**
+   * Migrates the state when the group activates a higher version. Every replica calls this at the
+   * same log position, so it must be deterministic, like {@link #apply}. Versions can be skipped. A
+   * new group goes from version 1 to {@link #version()} before its first command. If this method
+   * throws, the replica stops.
+   *
+   * @param fromVersion the version that was active so far
+   * @param context its {@linkplain ApplyContext#version() version} is the new one
+   */
+  default void upgrade(int fromVersion, ApplyContext context) {}
+
+  /**
+   * Returns the lowest version that can apply a command. The leader rejects the command, without
+   * logging it, if this method throws or if that version is not active yet. Must depend on nothing
+   * but the command; any thread may call it at any time.
+   *
+   * @param command as submitted, perhaps malformed; owned by the callee
+   * @throws IllegalArgumentException if the command cannot be decoded
+   */
+  default int requiredVersion(byte[] command) {
     return 1;
   }
 
@@ -38,7 +67,8 @@ public interface StateMachine {
    *
    * <p>An {@link Exception} is a result too: it reaches the caller as {@link
    * io.quorate.api.error.CommandFailed}, on every replica alike, with the state as the method left
-   * it. An {@link Error} halts the replica.
+   * it. An {@link Error} halts the replica. Replicas compare their results, and one that differs
+   * from the majority stops.
    *
    * @param command as submitted; owned by the callee
    * @return the result, not null; do not modify afterwards
@@ -74,9 +104,9 @@ public interface StateMachine {
   /**
    * A digest of the present state: equal wherever the same commands were applied, and very likely
    * different otherwise. The replicas of a group compare theirs every so often, and one that
-   * differs from the leader's stops, so that a state machine which is not deterministic is found
-   * out. Must be quick, as it is called between commands: keep it up to date rather than compute
-   * it. Whoever changes how it is made must raise {@link #version()}.
+   * differs from the majority stops. This finds differences that results do not show. Must be
+   * quick, as it is called between commands: keep it up to date rather than compute it. Whoever
+   * changes how it is made must raise {@link #version()}.
    *
    * @return at most 64 bytes, not modified afterwards; null, as by default: not offered, and so is
    *     one that ends in an exception
@@ -93,9 +123,18 @@ public interface StateMachine {
   SnapshotSource capture();
 
   /**
+   * Returns the version of the format that {@link #capture} would write now. Code with a lower
+   * {@link #version()} refuses the snapshot, so return the old version for as long as the old
+   * format is written: that keeps a rollback possible.
+   */
+  default int snapshotVersion() {
+    return version();
+  }
+
+  /**
    * Replaces the whole state by the content of a snapshot.
    *
-   * @param version what {@link #version()} returned when it was written
+   * @param version what {@link #snapshotVersion()} returned when it was written
    */
   void restore(InputStream in, int version) throws IOException;
 }

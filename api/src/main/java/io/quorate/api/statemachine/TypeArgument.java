@@ -37,7 +37,7 @@ final class TypeArgument extends ClassValue<Codec<?>> {
     return overrides(machine, method);
   }
 
-  private static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
+  static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
     try {
       return !machine
           .getMethod(method, parameters)

@@ -54,20 +54,33 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
     return queryTyped(query);
   }
 
+  /** As {@link StateMachine#requiredVersion(byte[])}, for a command that could be decoded. */
+  default int requiredVersionTyped(C command) {
+    return 1;
+  }
+
+  @Override
+  default int requiredVersion(byte[] command) {
+    return TypedCalls.acceptsAnyBytes(this)
+        ? 1
+        : requiredVersionTyped(TypedCalls.decodeCommand(this, command));
+  }
+
   @Override
   default byte[] apply(byte[] command, ApplyContext context) {
-    return results().encode(applyTyped(commands().decode(command), context));
+    return TypedCalls.encodeResult(
+        this, applyTyped(TypedCalls.decodeCommand(this, command), context));
   }
 
   @Override
   default byte[] query(byte[] query) {
-    return results().encode(queryTyped(queries().decode(query)));
+    return TypedCalls.encodeResult(this, queryTyped(TypedCalls.decodeQuery(this, query)));
   }
 
   @Override
   default byte[] query(byte[] query, QueryContext context) {
     return TypeArgument.answersBytes(getClass())
         ? query(query)
-        : results().encode(queryTyped(queries().decode(query), context));
+        : TypedCalls.encodeResult(this, queryTyped(TypedCalls.decodeQuery(this, query), context));
   }
 }

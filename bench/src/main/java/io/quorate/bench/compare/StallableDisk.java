@@ -107,6 +107,11 @@ final class StallableDisk {
     }
 
     @Override
+    public @Nullable SmallFile results() {
+      return real.results();
+    }
+
+    @Override
     public void close() {
       real.close();
     }

@@ -22,6 +22,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.session.SessionLimits;
+import io.quorate.core.verify.PeerCodec;
 import io.quorate.sim.memory.MemoryLogStore;
 import io.quorate.sim.memory.MemoryObjectStore;
 import io.quorate.sim.memory.MemorySnapshotStore;
@@ -50,7 +51,7 @@ final class LocalGroup implements RunningGroup {
   LocalGroup(Backend backend, Executor callbacks) {
     Clock clock = new SystemClock();
     ThreadHost host = new ThreadHost(clock);
-    LocalNetwork network = new LocalNetwork(backend.codec());
+    LocalNetwork network = new LocalNetwork(new PeerCodec(backend.codec()));
     MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
     for (NodeId self : Backends.MEMBERS) {
       ConsensusMetrics counts = new ConsensusMetrics();

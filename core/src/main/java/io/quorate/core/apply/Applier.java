@@ -11,6 +11,7 @@ import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.events.EventRing;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Numbering;
@@ -31,6 +32,10 @@ import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatch;
 import io.quorate.core.snapshot.SnapshotSection;
+import io.quorate.core.verify.Digest;
+import io.quorate.core.verify.Position;
+import io.quorate.core.verify.ResultHistory;
+import io.quorate.core.verify.ResultRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -48,9 +53,9 @@ import org.jspecify.annotations.Nullable;
  * #appliedIndex()} counts the records of all entries up to it, refused ones included, and jumps
  * where the group was recovered ({@link Numbering}).
  *
- * <p>After an {@link Error} of the state machine, an {@link InvariantViolation} or a {@link
- * #restore} that failed within the state machine, the state may be half of something: every further
- * call but {@link #restore} throws.
+ * <p>After {@link CannotApply}, an {@link InvariantViolation} or a {@link #restore} that failed
+ * within the state machine, the state may be half of something: every further call but {@link
+ * #restore} throws.
  */
 public final class Applier {
   /** What is known of a command that was sent again. */
@@ -63,7 +68,6 @@ public final class Applier {
     TO_BE_LOGGED
   }
 
-  private static final int TEXT_CHARS_MAX = 256;
   private static final byte[] NOTHING = {};
 
   private final GroupId group;
@@ -72,7 +76,13 @@ public final class Applier {
   private final CommandContext context;
   private final Slab.Cursor cursor = new Slab.Cursor();
 
-  private final InternalCommands internal = new InternalCommands();
+  private final boolean autoUpgrade;
+  private final StateMachineCalls calls;
+  private final ResultHistory history = new ResultHistory();
+
+  /** Null if results are not verified. */
+  private final @Nullable ResultHasher hasher;
+
   private SessionTable sessions;
   private Outbox outbox = new Outbox();
   private final EventRing events = new EventRing();
@@ -90,17 +100,25 @@ public final class Applier {
    */
   private @Nullable String restoredName;
 
-  /** Why the command executed last has no result; null if it has one. */
-  private @Nullable String failure;
-
-  /** Of the entry that is being applied. */
+  // These describe the entry that is being applied, or was applied last.
   private @Nullable Witness witness;
+  private boolean checkpoint;
+  private boolean onlyInternal;
+  private @Nullable ResultRecord loggedResults;
 
   private long deduplicated;
-  private long failed;
 
   /** The state before the first entry of a log. */
   public Applier(GroupId group, StateMachine stateMachine, SessionLimits limits) {
+    this(group, stateMachine, limits, ApplyOptions.DEFAULT);
+  }
+
+  /** Creates the state before the first entry of a log, with other than the default options. */
+  public Applier(
+      GroupId group, StateMachine stateMachine, SessionLimits limits, ApplyOptions options) {
+    this.autoUpgrade = options.autoUpgrade();
+    this.calls = new StateMachineCalls(stateMachine, limits.resultBytesMax(), options.skipped());
+    this.hasher = options.verifyResults() ? new ResultHasher(history, stateMachine) : null;
     this.group = group;
     this.stateMachine = stateMachine;
     this.limits = limits;
@@ -189,17 +207,17 @@ public final class Applier {
 
   /** Commands on which the state machine threw, since this object was made. */
   public long failed() {
-    return failed;
+    return calls.failed();
   }
 
   /** Whether the entry applied last asks for a snapshot of the state after it. */
   public boolean asksForCheckpoint() {
-    return internal.asksForCheckpoint();
+    return checkpoint;
   }
 
   /** Whether the entry applied last held only what keeps digests and checkpoints going. */
   public boolean wasChore() {
-    return internal.wereAll();
+    return onlyInternal;
   }
 
   /** Hash over the session table, see {@link SessionTable#digest}. */
@@ -207,9 +225,27 @@ public final class Applier {
     return sessions.digest();
   }
 
-  /** Digest of the state machine's latest state of which one was taken; null if there is none. */
-  public @Nullable StateDigest latestDigest() {
-    return internal.latestDigest();
+  /** Returns the version of the state machine that is active. */
+  public int version() {
+    return sessions.version();
+  }
+
+  /** Returns the hashes of the results; it stays empty if results are not verified. */
+  public ResultHistory history() {
+    return history;
+  }
+
+  /** Returns the confirmed results that the last entry carried; null if it carried none. */
+  public @Nullable ResultRecord loggedResults() {
+    return loggedResults;
+  }
+
+  /**
+   * Identifies the current call into the state machine: the index of a command, a negative number
+   * for a query, or 0 if there is none. Any thread may ask.
+   */
+  public long running() {
+    return calls.running();
   }
 
   /** See {@link SessionTable#has}. */
@@ -237,6 +273,7 @@ public final class Applier {
    *
    * @param replies takes the answers; null if nobody waits here
    * @throws InvariantViolation if the entry is not the next of this log, or not as it was sealed
+   * @throws CannotApply if the state machine cannot apply one of the commands
    */
   public void apply(Entry entry, @Nullable Replies replies) {
     apply(entry, replies, null);
@@ -251,8 +288,13 @@ public final class Applier {
     ensureWhole();
     witness = present;
     broken = true;
-    internal.begin(entry);
+    checkpoint = false;
+    onlyInternal = entry.count() > 0;
+    loggedResults = null;
     verify(entry);
+    if (hasher != null) {
+      hasher.begin(entry);
+    }
     if (entry.firstIndex() != appliedIndex + 1) {
       // A forced recovery cut the history here. Watchers may have seen events that are now undone.
       events.restart(entry.firstIndex() - 1);
@@ -267,7 +309,9 @@ public final class Applier {
     appliedHash = entry.hash();
     appliedIndex = entry.lastIndex();
     timeFloorNanos = entry.timeFloorNanos();
-    internal.end(appliedSlot, stateMachine);
+    if (hasher != null) {
+      hasher.end(entry, checkpoint);
+    }
     broken = false;
   }
 
@@ -304,15 +348,7 @@ public final class Applier {
    */
   public byte[] query(byte[] query, QueryContext now) {
     ensureWhole();
-    try {
-      byte[] answer = stateMachine.query(query, now);
-      if (answer == null) {
-        throw new NullPointerException("the state machine answered a query with null");
-      }
-      return answer;
-    } catch (Throwable e) { // an error, too: a query changes nothing, so all is as it was
-      throw new QueryFailed(Refusal.of(RefusalCode.COMMAND_FAILED, textOf(e)), e);
-    }
+    return calls.query(query, now);
   }
 
   /**
@@ -323,6 +359,7 @@ public final class Applier {
   public Capture capture() {
     ensureWhole();
     SnapshotSource source;
+    int format = snapshotVersion();
     try {
       source = Objects.requireNonNull(stateMachine.capture(), "it captured null");
     } catch (Throwable e) {
@@ -332,14 +369,39 @@ public final class Applier {
         new SnapshotHeader(
             group,
             restoredName == null ? stateMachine.name() : restoredName,
-            stateMachine.version(),
+            format,
             appliedSlot,
             appliedEpoch,
             appliedHash,
             appliedIndex,
             timeFloorNanos,
             configuration);
+    history.pin();
     return new Capture(header, sessions.freeze(), source, outbox.freeze());
+  }
+
+  private int snapshotVersion() {
+    int format;
+    try {
+      format = stateMachine.snapshotVersion();
+    } catch (RuntimeException e) {
+      throw new StateNotSaved(stateMachine.name(), e);
+    }
+    if (format > stateMachine.version()) {
+      throw new StateNotSaved(
+          "snapshotVersion() is "
+              + format
+              + ", above version(): no replica could read the snapshot");
+    }
+    if (!autoUpgrade && format > version()) {
+      throw new StateNotSaved(
+          "snapshots are postponed, because one of version "
+              + format
+              + " would prevent a rollback to the active version "
+              + version()
+              + ". Run quorate admin upgrade, or override snapshotVersion()");
+    }
+    return format;
   }
 
   /**
@@ -356,6 +418,7 @@ public final class Applier {
     SavedParts.verifyOwner(header, group, stateMachine);
     header.verify(ref);
     SessionTable restored = SavedParts.sessions(snapshot, limits);
+    SavedParts.verifyVersion(restored, stateMachine);
     broken = true;
     try (InputStream section = snapshot.section(SnapshotSection.STATE)) {
       stateMachine.restore(section, header.version());
@@ -369,7 +432,10 @@ public final class Applier {
     outbox = asked;
     context.use(asked);
     events.restart(header.lastIndex());
-    internal.forget();
+    checkpoint = false;
+    history.restart(
+        new Position(
+            header.slot(), header.epoch(), header.hash(), header.lastIndex(), Digest.NONE));
     appliedSlot = header.slot();
     appliedEpoch = header.epoch();
     appliedHash = header.hash();
@@ -421,7 +487,9 @@ public final class Applier {
 
   private void applyCommand(
       int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    switch (cursor.kind()) {
+    CommandKind kind = cursor.kind();
+    onlyInternal &= kind == CommandKind.DIGEST || kind == CommandKind.CHECKPOINT;
+    switch (kind) {
       case SESSION -> applyInSession(ordinal, index, epoch, timeNanos, replies);
       case PLAIN -> applyPlain(ordinal, index, epoch, timeNanos, replies);
       case OPEN_SESSION -> open(ordinal, index, epoch, timeNanos, replies);
@@ -431,8 +499,12 @@ public final class Applier {
       }
       case KEEP_ALIVE -> keepAlive(ordinal, index, epoch, timeNanos, replies);
       case EXPIRE_SESSIONS -> expire(ordinal, index, epoch, timeNanos, replies);
-      case DIGEST, CHECKPOINT -> {
-        internal.run(cursor.kind(), cursor.payload());
+      case DIGEST -> {
+        loggedResults = hasher == null ? null : ResultRecord.decode(cursor.payload());
+        done(replies, ordinal, index, epoch, NOTHING);
+      }
+      case CHECKPOINT -> {
+        checkpoint = true;
         done(replies, ordinal, index, epoch, NOTHING);
       }
       case TIMER, EFFECT -> applyOutbox(ordinal, index, epoch, timeNanos, replies);
@@ -462,7 +534,7 @@ public final class Applier {
               timeNanos,
               command -> execute(command, index, epoch, timeNanos));
     } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, textOf(e));
+      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
       return;
     }
     done(replies, ordinal, index, epoch, result);
@@ -480,7 +552,7 @@ public final class Applier {
           present.begins(sessions.nonce(session), session, cursor.sequence());
         }
         byte[] result = execute(cursor.payload(), index, epoch, timeNanos);
-        String text = failure;
+        String text = calls.failure();
         if (present != null) {
           present.ended(index, epoch, text != null);
         }
@@ -512,7 +584,7 @@ public final class Applier {
   private void applyPlain(
       int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
     byte[] result = execute(cursor.payload(), index, epoch, timeNanos);
-    String text = failure;
+    String text = calls.failure();
     if (text == null) {
       done(replies, ordinal, index, epoch, result);
     } else {
@@ -521,23 +593,12 @@ public final class Applier {
   }
 
   private byte[] execute(byte[] command, long index, long epoch, long timeNanos) {
-    context.move(index, epoch, timeNanos);
-    failure = null;
-    try {
-      byte[] result = stateMachine.apply(command, context);
-      if (result == null) {
-        failure = "the state machine returned null";
-      } else if (result.length > limits.resultBytesMax()) {
-        failure =
-            "the result has " + result.length + " bytes, more than " + limits.resultBytesMax();
-      } else {
-        return result;
-      }
-    } catch (Exception e) { // checked ones, too: other languages throw them as they like
-      failure = textOf(e);
+    context.move(index, epoch, timeNanos, version());
+    byte[] result = calls.apply(command, context, cursor);
+    if (hasher != null) {
+      hasher.add(index, calls.failure() == null ? result : null);
     }
-    failed++;
-    return NOTHING;
+    return result;
   }
 
   private void open(
@@ -547,10 +608,15 @@ public final class Applier {
     try {
       request = OpenSession.decode(payload);
     } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, textOf(e));
+      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
       return;
     }
+    int versionBefore = version();
     long session = sessions.open(request, index, epoch, timeNanos);
+    if (version() > versionBefore) {
+      context.move(index, epoch, timeNanos, version());
+      calls.upgrade(versionBefore, context);
+    }
     if (session == 0) {
       refuse(
           replies,
@@ -574,7 +640,7 @@ public final class Applier {
       long[] unknown = sessions.keepAlive(KeepAlive.decode(cursor.payload()), timeNanos);
       done(replies, ordinal, index, epoch, KeepAlive.encode(unknown, unknown.length));
     } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, textOf(e));
+      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
     }
   }
 
@@ -586,7 +652,7 @@ public final class Applier {
       Bytes.putLong(result, 0, ended);
       done(replies, ordinal, index, epoch, result);
     } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, textOf(e));
+      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
     }
   }
 
@@ -640,16 +706,5 @@ public final class Applier {
       case EXECUTE, REPEATED_RESULT ->
           throw new IllegalArgumentException(verdict + " is not a refusal");
     };
-  }
-
-  /** Part of the replicated answer, so: nothing in it but class and message, and bounded. */
-  private static String textOf(Throwable e) {
-    String text = e.getClass().getName();
-    try {
-      text += ": " + e.getMessage();
-    } catch (RuntimeException ofTheMessage) { // the user's own code, too
-      text += " without a message";
-    }
-    return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX);
   }
 }

@@ -42,6 +42,11 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
     return header.slot();
   }
 
+  /** Returns the index of the last command that the state includes. */
+  public long lastIndex() {
+    return header.lastIndex();
+  }
+
   /** What {@link SnapshotStore#save} wants as a draft: everything but size and sum. */
   public SnapshotRef draft(String id) {
     return new SnapshotRef(

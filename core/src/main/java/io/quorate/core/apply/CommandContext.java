@@ -22,6 +22,7 @@ final class CommandContext implements ApplyContext {
   private long index;
   private long epoch;
   private long timeNanos;
+  private int version;
   private int asked;
   private @Nullable SeededRandom random;
 
@@ -36,7 +37,8 @@ final class CommandContext implements ApplyContext {
     outbox = restored;
   }
 
-  void move(long newIndex, long newEpoch, long newTimeNanos) {
+  void move(long newIndex, long newEpoch, long newTimeNanos, int newVersion) {
+    version = newVersion;
     index = newIndex;
     epoch = newEpoch;
     timeNanos = newTimeNanos;
@@ -57,6 +59,11 @@ final class CommandContext implements ApplyContext {
   @Override
   public long timeNanos() {
     return timeNanos;
+  }
+
+  @Override
+  public int version() {
+    return version;
   }
 
   @Override

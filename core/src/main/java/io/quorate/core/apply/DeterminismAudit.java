@@ -107,10 +107,43 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   @Override
+  public int snapshotVersion() {
+    return audited.snapshotVersion();
+  }
+
+  @Override
+  public int requiredVersion(byte[] command) {
+    return audited.requiredVersion(command);
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    byte[] unused =
+        audit(
+            (machine, replayed) -> {
+              machine.upgrade(fromVersion, replayed);
+              return new byte[0];
+            },
+            context);
+  }
+
+  @Override
   public byte[] apply(byte[] command, ApplyContext context) {
+    return audit((machine, replayed) -> machine.apply(command.clone(), replayed), context);
+  }
+
+  /** A call that changes the state. */
+  private interface Step {
+    byte[] run(StateMachine machine, ApplyContext context);
+  }
+
+  /** A snapshot and the version of its format. */
+  private record Saved(byte[] state, int version) {}
+
+  private byte[] audit(Step command, ApplyContext context) {
     Replayed replayed = new Replayed(context);
-    byte[] before = stateOf(audited);
-    Outcome first = outcome(audited, command.clone(), replayed);
+    Saved before = new Saved(stateOf(audited), audited.snapshotVersion());
+    Outcome first = outcome(audited, command, replayed);
     byte[] after = stateOf(audited);
     byte[] digest = digestOf(audited);
     repeat(copies.get(), before, command, replayed, first, after, digest);
@@ -130,15 +163,15 @@ public final class DeterminismAudit implements StateMachine {
 
   private void repeat(
       StateMachine copy,
-      byte[] before,
-      byte[] command,
+      Saved before,
+      Step command,
       Replayed context,
       Outcome first,
       byte[] after,
       byte[] digest) {
     restore(copy, before);
     context.rewind();
-    Outcome second = outcome(copy, command.clone(), context);
+    Outcome second = outcome(copy, command, context);
     compare("request", context.firstRequests(), context.requests(), context);
     compare("result", first.comparable(), second.comparable(), context);
     compare("state", after, stateOf(copy), context);
@@ -188,9 +221,9 @@ public final class DeterminismAudit implements StateMachine {
     }
   }
 
-  private static Outcome outcome(StateMachine machine, byte[] command, ApplyContext context) {
+  private static Outcome outcome(StateMachine machine, Step command, ApplyContext context) {
     try {
-      return new Outcome(machine.apply(command, context), null);
+      return new Outcome(command.run(machine, context), null);
     } catch (RuntimeException e) {
       return new Outcome(new byte[0], e);
     }
@@ -206,9 +239,9 @@ public final class DeterminismAudit implements StateMachine {
     return out.toByteArray();
   }
 
-  private static void restore(StateMachine machine, byte[] state) {
+  private static void restore(StateMachine machine, Saved saved) {
     try {
-      machine.restore(new ByteArrayInputStream(state), machine.version());
+      machine.restore(new ByteArrayInputStream(saved.state()), saved.version());
     } catch (IOException | RuntimeException e) {
       throw new AssertionError("the state of " + machine.name() + " cannot be restored", e);
     }
@@ -324,6 +357,11 @@ public final class DeterminismAudit implements StateMachine {
     @Override
     public long epoch() {
       return context.epoch();
+    }
+
+    @Override
+    public int version() {
+      return context.version();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorate.core.outbox.FrozenOutbox;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
+import io.quorate.core.session.VersionRows;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -47,6 +48,15 @@ final class SavedParts {
               + stateMachine.version()
               + ": start a release that reads version "
               + header.version());
+    }
+  }
+
+  /** Refuses a snapshot that was taken after the group activated a version that is too high. */
+  static void verifyVersion(SessionTable restored, StateMachine stateMachine)
+      throws SnapshotMismatch {
+    if (restored.version() > Math.max(VersionRows.INITIAL, stateMachine.version())) {
+      throw new SnapshotMismatch(
+          StateMachineCalls.tooOld(stateMachine, restored.version(), "this snapshot"));
     }
   }
 

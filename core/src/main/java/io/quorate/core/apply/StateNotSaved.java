@@ -9,4 +9,9 @@ public final class StateNotSaved extends RuntimeException {
   StateNotSaved(String stateMachine, Throwable cause) {
     super("the state machine " + stateMachine + " cannot save its state: " + cause, cause);
   }
+
+  /** Creates the exception for a snapshot that is withheld for this reason. */
+  public StateNotSaved(String reason) {
+    super(reason);
+  }
 }

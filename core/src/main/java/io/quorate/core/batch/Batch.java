@@ -98,8 +98,13 @@ public final class Batch implements Proposal {
 
   /** Answers all commands alike. */
   public void refuseAll(Refusal why) {
+    refuseFrom(0, why);
+  }
+
+  /** Gives the same answer to all commands from an ordinal on. */
+  public void refuseFrom(int first, Refusal why) {
     ReplySink last = null;
-    for (int ordinal = 0; ordinal < count(); ordinal++) {
+    for (int ordinal = first; ordinal < count(); ordinal++) {
       ReplySink sink = sinks[ordinal];
       if (sink != null) {
         sink.refused(tags[ordinal], why);

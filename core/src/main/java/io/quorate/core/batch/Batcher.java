@@ -76,6 +76,16 @@ public final class Batcher {
     commands++;
   }
 
+  /** Adds an admitted internal command, as a batch of its own ahead of all waiting commands. */
+  public synchronized void prepend(
+      CommandKind kind, byte[] payload, @Nullable ReplySink sink, long tag) {
+    Batch batch =
+        new Batch(Slab.RECORD_HEADER_BYTES + payload.length, 1, monotonicNanos.getAsLong());
+    batch.append(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
+    full.addFirst(batch);
+    commands++;
+  }
+
   /**
    * Adds one admitted command of a session, unless it is known to have been added before.
    *

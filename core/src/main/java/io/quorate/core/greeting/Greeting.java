@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param receiver what the sender remembers of the receiver; null: it never met it
  * @param admission whether the sender takes the receiver for a member
  * @param identity the sender's group id
+ * @param stateMachine the sender's state machine
  */
 public record Greeting(
     Starts starts,
@@ -22,9 +23,21 @@ public record Greeting(
     long lastSlot,
     @Nullable Met receiver,
     Admission admission,
-    GroupIdentity identity) {
+    GroupIdentity identity,
+    Announcement stateMachine) {
   /** Of a sender that remembers nothing, not even itself. */
   public static final Greeting NOTHING = new Greeting(Starts.NONE, false, 0, null);
+
+  /** Creates a greeting that does not describe the state machine. */
+  public Greeting(
+      Starts starts,
+      boolean recovering,
+      long lastSlot,
+      @Nullable Met receiver,
+      Admission admission,
+      GroupIdentity identity) {
+    this(starts, recovering, lastSlot, receiver, admission, identity, Announcement.NONE);
+  }
 
   /** Creates the greeting of a sender that does not know its group id. */
   public Greeting(
@@ -39,5 +52,10 @@ public record Greeting(
   /** Of a sender that does not tell who is a member. */
   public Greeting(Starts starts, boolean recovering, long lastSlot, @Nullable Met receiver) {
     this(starts, recovering, lastSlot, receiver, Admission.UNTOLD);
+  }
+
+  /** Returns this greeting with a description of the state machine. */
+  public Greeting with(Announcement announcement) {
+    return new Greeting(starts, recovering, lastSlot, receiver, admission, identity, announcement);
   }
 }

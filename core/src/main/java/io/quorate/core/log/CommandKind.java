@@ -18,7 +18,10 @@ public enum CommandKind {
   KEEP_ALIVE(5),
   /** Ends the sessions that were silent for too long by consensus time, proposed by the leader. */
   EXPIRE_SESSIONS(6),
-  /** The leader's digest of the state after an earlier slot, to be compared with the own. */
+  /**
+   * Confirmed results of earlier commands, see {@code core.verify.ResultRecord}. Earlier releases
+   * logged the leader's digest with it; each side ignores the other's payload.
+   */
   DIGEST(7),
   /**
    * Every replica takes a snapshot behind the entry with this, and notes a digest of that state;
@@ -54,6 +57,11 @@ public enum CommandKind {
   /** Returns true if the command acts on a session that a client has opened before. */
   public boolean usesSession() {
     return this == SESSION || this == CLOSE_SESSION || this == KEEP_ALIVE;
+  }
+
+  /** Returns true if the payload is a command that a client submitted to the state machine. */
+  public boolean isUserCommand() {
+    return this == SESSION || this == PLAIN || this == UNDER_EPOCH;
   }
 
   /** Returns the kind with this number. */

@@ -12,6 +12,8 @@ import java.util.Arrays;
  * <pre>
  * offset  bytes  of each record
  *      0      1  kind
+ *      1      1  1: the leader checked that the state machine can decode the payload. Earlier
+ *                releases write 0 and ignore it
  *      4      4  length of the payload
  *      8      8  session, 0 if none
  *     16      8  sequence number within the session, from 1; 0 if none
@@ -22,6 +24,8 @@ import java.util.Arrays;
 public final class Slab {
   /** Bytes of a record before its payload. */
   public static final int RECORD_HEADER_BYTES = 32;
+
+  private static final int VALIDATED_AT = 1;
 
   private Slab() {}
 
@@ -50,6 +54,7 @@ public final class Slab {
         bytes = Arrays.copyOf(bytes, Math.max(needed, bytes.length * 2));
       }
       bytes[length] = (byte) kind.number();
+      bytes[length + VALIDATED_AT] = (byte) (kind.isUserCommand() ? 1 : 0);
       Bytes.putInt(bytes, length + 4, payloadBytes);
       Bytes.putLong(bytes, length + 8, session);
       Bytes.putLong(bytes, length + 16, sequence);
@@ -107,6 +112,11 @@ public final class Slab {
     /** What the record asks for. */
     public CommandKind kind() {
       return CommandKind.ofNumber(bytes[at]);
+    }
+
+    /** Returns true if the leader that logged this command could decode it. */
+    public boolean wasValidated() {
+      return bytes[at + VALIDATED_AT] == 1;
     }
 
     /** Session of the record, 0 if none. */

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class ConsensusMetrics {
   private final LongAdder commandsApplied = new LongAdder();
+  private final LongAdder commandsFailed = new LongAdder();
   private final LongAdder commandsRefused = new LongAdder();
   private final LongAdder retriesAnswered = new LongAdder();
   private final LongAdder batchesProposed = new LongAdder();
@@ -50,6 +51,11 @@ public final class ConsensusMetrics {
   /** Commands applied by the state machine or answered from a session's results. */
   public LongAdder commandsApplied() {
     return commandsApplied;
+  }
+
+  /** Commands on which the state machine threw an exception or returned no valid result. */
+  public LongAdder commandsFailed() {
+    return commandsFailed;
   }
 
   /** Commands refused at the door or by the protocol, surely not logged. */
@@ -149,6 +155,7 @@ public final class ConsensusMetrics {
   public SortedMap<String, Long> snapshot() {
     SortedMap<String, Long> counts = new TreeMap<>();
     counts.put("commands_applied", commandsApplied.sum());
+    counts.put("commands_failed", commandsFailed.sum());
     counts.put("commands_refused", commandsRefused.sum());
     counts.put("retries_answered", retriesAnswered.sum());
     counts.put("batches_proposed", batchesProposed.sum());

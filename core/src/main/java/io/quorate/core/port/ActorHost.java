@@ -2,6 +2,8 @@
 
 package io.quorate.core.port;
 
+import java.time.Duration;
+
 /** Gives actors their turns. The only creator of threads beside the adapters. */
 public interface ActorHost {
 
@@ -22,6 +24,16 @@ public interface ActorHost {
     /** Ends the turns; returns when the last one is over. */
     @Override
     void close();
+
+    /**
+     * Ends the turns, and waits for the last one for a limited time.
+     *
+     * @return false if that turn is still running
+     */
+    default boolean close(Duration timeout) {
+      close();
+      return true;
+    }
   }
 
   /** What to do when a turn throws: the actor gets no further turn. */

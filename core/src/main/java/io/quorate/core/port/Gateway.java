@@ -73,7 +73,9 @@ public interface Gateway {
     /** Who belongs to the group; see {@code core.group.GroupView}. */
     MEMBERS(3),
     /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotLoan}. */
-    SNAPSHOTS(4);
+    SNAPSHOTS(4),
+    /** Activates a version of the state machine; see {@code core.version.UpgradeRequest}. */
+    UPGRADE(5);
 
     private final int number;
 

@@ -44,6 +44,18 @@ public record ReplicaReport(
     List<RoleHistory.Moment> roles)
     implements ReplicaSummary {
 
+  /** The detail that is present while a running replica refuses clients, and gives the reason. */
+  public static final String SUSPENDED = "suspended";
+
+  /** The counter with the highest version that the replica's state machine supports. */
+  public static final String VERSION = "state_machine_version";
+
+  /** The counter with the version that is active at the replica's applied index. */
+  public static final String ACTIVE_VERSION = "active_version";
+
+  /** The counter with the index up to which a majority has the same results. */
+  public static final String VERIFIED_INDEX = "verified_index";
+
   /** Of a replica that does not tell what it was before. */
   public ReplicaReport(
       GroupId group,
@@ -94,6 +106,6 @@ public record ReplicaReport(
 
   @Override
   public boolean isServed() {
-    return protocol.leader() != null;
+    return protocol.leader() != null && !protocol.details().containsKey(SUSPENDED);
   }
 }

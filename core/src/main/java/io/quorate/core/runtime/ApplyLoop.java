@@ -4,6 +4,7 @@ package io.quorate.core.runtime;
 
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.CannotApply;
 import io.quorate.core.apply.Capture;
 import io.quorate.core.apply.StateNotSaved;
 import io.quorate.core.batch.Admission;
@@ -36,6 +37,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries in order and answers their callers; serves reads in between; cuts
@@ -43,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * goes on.
  */
 final class ApplyLoop implements Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplyLoop.class);
   private static final int ENTRIES_A_TURN_MAX = 64;
   private static final int SINKS_MAX = 64;
 
@@ -73,6 +77,9 @@ final class ApplyLoop implements Actor {
   private boolean stalled;
   private long repairsWhenStalled;
 
+  /** Whether the next entry waits, in this turn, for the verification of the state. */
+  private boolean unverified;
+
   private final Retries retries;
   private final LoopQueue loop;
   private final DamageDesk desk;
@@ -80,6 +87,7 @@ final class ApplyLoop implements Actor {
   private final Runnable onEffects;
   private final GroupWatch group;
   private final IdentityTracker identity;
+  private final ApplyGuard guard;
 
   /** Null if nobody wants to know. */
   private final @Nullable ApplyTraces traces;
@@ -107,6 +115,7 @@ final class ApplyLoop implements Actor {
       Runnable onEffects,
       GroupWatch group,
       IdentityTracker identity,
+      ApplyGuard guard,
       @Nullable ApplyTraces traces) {
     this.queue = queue;
     this.progress = progress;
@@ -143,6 +152,7 @@ final class ApplyLoop implements Actor {
     this.onEffects = onEffects;
     this.group = group;
     this.identity = identity;
+    this.guard = guard;
     this.traces = traces;
     this.retries = new Retries(applier, batcher, admission, metrics, role, loop::wake, this::touch);
   }
@@ -153,13 +163,21 @@ final class ApplyLoop implements Actor {
       refuseEverything();
       return Long.MAX_VALUE;
     }
-    boolean more = work(now);
+    guard.watchdog().attach();
+    boolean more;
+    try {
+      more = work(now);
+    } catch (CannotApply e) {
+      stop(e);
+      return Long.MAX_VALUE;
+    }
     reads.turn(now);
     long lookAgain = Math.min(retries.turn(now), watchers.turn(now));
     flushSinks();
     if (applier.appliedSlot() != progress.appliedSlot()) {
       long effectsBefore = progress.effectChanges();
       progress.tell(applier, pace.dueEverywhereBytes());
+      guard.progressed();
       loop.onApplied();
       if (progress.effectChanges() != effectsBefore) {
         onEffects.run();
@@ -178,25 +196,40 @@ final class ApplyLoop implements Actor {
         Math.min(lookAgain, reads.deadlineNanos()), pace.dueForRoomNanos(cramped, failed, now));
   }
 
+  private void stop(CannotApply reason) {
+    if (reason.getCause() != null) {
+      LOG.error("the state machine threw", reason.getCause());
+    }
+    halt.halt(String.valueOf(reason.getMessage()));
+    loop.wake();
+    refuseEverything();
+  }
+
   /** Returns whether work is left. */
   private boolean work(Now now) {
+    unverified = false;
     if (stalled && queue.repairs() != repairsWhenStalled) {
       stalled = false;
     }
     for (int entries = 0; entries < ENTRIES_A_TURN_MAX; ) {
-      if (range != null && !stalled) {
+      boolean blocked = stalled || unverified;
+      if (range != null && !blocked) {
         entries += applyRange(range, now);
         continue;
       }
-      Task task = stalled || held.isEmpty() ? queue.poll() : held.poll();
+      Task task = blocked || held.isEmpty() ? queue.poll() : held.poll();
       if (task == null) {
         return false;
       }
-      if (stalled && (task instanceof Task.Apply || task instanceof Task.Range)) {
+      if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
         held.add(task); // as bounded as the queue it comes from
         continue;
       }
       switch (task) {
+        case Task.Apply apply when !guard.admits(apply.entry()) -> {
+          unverified = true;
+          held.addFirst(task);
+        }
         case Task.Apply apply -> {
           apply(apply.entry(), apply.batch(), now);
           queue.applied(apply.entry().sizeBytes());
@@ -230,12 +263,14 @@ final class ApplyLoop implements Actor {
       applier.apply(entry, null, witness);
     } else {
       replies.batch = batch;
+      replies.answered = 0;
       applier.apply(entry, replies, witness);
       replies.batch = null;
       long answeredNanos = clock.now().monotonicNanos();
       metrics.commandTimes().add(answeredNanos - batch.openedNanos(), batch.count());
       admission.release(batch.sizeBytes());
     }
+    guard.applied(entry);
     metrics.commandsApplied().add(entry.count());
     observer.onApplied(entry, applier.outbox());
     group.applied(entry);
@@ -284,6 +319,10 @@ final class ApplyLoop implements Actor {
       rangeDone = work.batches().length;
     }
     for (Entry entry : entries) {
+      if (!guard.admits(entry)) {
+        unverified = true;
+        break;
+      }
       apply(entry, work.batches()[rangeDone++], now);
     }
     if (rangeDone == work.batches().length) {
@@ -325,6 +364,7 @@ final class ApplyLoop implements Actor {
     } catch (IOException e) {
       throw new StorageFault("cannot install " + snapshot + ": " + e.getMessage(), e);
     }
+    guard.installed();
     group.installed(snapshot);
     identity.applied(applier.identity());
     pace.restart();
@@ -396,6 +436,10 @@ final class ApplyLoop implements Actor {
     Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, halt.sentence());
     Refusal halted = Refusal.of(RefusalCode.HALTED, halt.sentence());
     retries.refuseAll(halted);
+    if (replies.batch != null) { // the state machine failed in the middle of this batch
+      replies.batch.refuseFrom(replies.answered, lost);
+      replies.batch = null;
+    }
     if (range != null) {
       refuseBatches(range, rangeDone, lost);
       range = null;
@@ -443,9 +487,11 @@ final class ApplyLoop implements Actor {
   /** Hands each result to the sink that the batch names. */
   private final class BatchReplies implements Applier.Replies {
     private @Nullable Batch batch;
+    private int answered;
 
     @Override
     public void done(int ordinal, long index, long epoch, byte[] result) {
+      answered = ordinal + 1;
       Batch current = batch;
       ReplySink sink = current == null ? null : current.sink(ordinal);
       if (current != null && sink != null) {
@@ -456,6 +502,7 @@ final class ApplyLoop implements Actor {
 
     @Override
     public void refused(int ordinal, Refusal why) {
+      answered = ordinal + 1;
       if (why.code().outcome() == Outcome.NOT_APPLIED) {
         batcher.forgetAdmitted(); // it was admitted, but another sending may take effect
       }

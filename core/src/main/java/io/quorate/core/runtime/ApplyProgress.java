@@ -3,9 +3,7 @@
 package io.quorate.core.runtime;
 
 import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.StateDigest;
 import io.quorate.core.outbox.OutboxSummary;
-import org.jspecify.annotations.Nullable;
 
 /** How far the state machine is, for other threads; told by the apply loop after each turn. */
 final class ApplyProgress {
@@ -18,7 +16,7 @@ final class ApplyProgress {
   private volatile long effectChanges;
   private volatile OutboxSummary outbox = OutboxSummary.EMPTY;
   private volatile long checkpointDueBytes;
-  private volatile @Nullable StateDigest latestDigest;
+  private volatile int version;
 
   /** That of a state machine that was just restored. */
   ApplyProgress(Applier applier) {
@@ -28,12 +26,12 @@ final class ApplyProgress {
   /** Takes a new picture; the slot last, by which others see that there is one. */
   void tell(Applier applier, long dueBytes) {
     checkpointDueBytes = dueBytes;
+    version = applier.version(); // before the epoch, which marks it as current
     appliedEpoch = applier.appliedEpoch();
     appliedIndex = applier.appliedIndex();
     sessions = applier.sessions();
     effectChanges = applier.outbox().effectChanges();
     outbox = outbox.of(applier.outbox());
-    latestDigest = applier.latestDigest();
     earliestExpiryNanos = applier.earliestExpiryNanos();
     timeFloorNanos = applier.timeFloorNanos();
     appliedSlot = applier.appliedSlot();
@@ -74,9 +72,9 @@ final class ApplyProgress {
     return outbox;
   }
 
-  /** The latest digest of the state; null if there is none. */
-  @Nullable StateDigest latestDigest() {
-    return latestDigest;
+  /** Returns the active version of the state machine. */
+  int version() {
+    return version;
   }
 
   /** Consensus time at which the first session expires. */

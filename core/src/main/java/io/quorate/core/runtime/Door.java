@@ -34,7 +34,9 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.Retries.Retry;
 import io.quorate.core.session.IdentityRows;
 import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.VersionRows;
 import io.quorate.core.snapshot.SnapshotLoan;
+import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -68,6 +70,8 @@ final class Door implements ReplicaDoor {
   private final SnapshotDesk lending;
   private final GroupWatch members;
   private final IdentityTracker identity;
+  private final VersionManager versions;
+  private final ApplyGuard guard;
   private final long startedNanos;
 
   Door(
@@ -92,7 +96,9 @@ final class Door implements ReplicaDoor {
       DiskWatch disk,
       SnapshotDesk lending,
       GroupWatch members,
-      IdentityTracker identity) {
+      IdentityTracker identity,
+      VersionManager versions,
+      ApplyGuard guard) {
     this.group = group;
     this.self = self;
     this.backend = backend;
@@ -115,6 +121,8 @@ final class Door implements ReplicaDoor {
     this.lending = lending;
     this.members = members;
     this.identity = identity;
+    this.versions = versions;
+    this.guard = guard;
     this.startedNanos = clock.now().monotonicNanos();
   }
 
@@ -159,8 +167,16 @@ final class Door implements ReplicaDoor {
       refusal = identity.check(openedIn, session);
     }
     if (kind == CommandKind.OPEN_SESSION
-        && IdentityRows.isProposal(payload, offset, payloadBytes)) {
+        && (IdentityRows.isProposal(payload, offset, payloadBytes)
+            || VersionRows.isProposal(payload, offset, payloadBytes))) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved: use a random one");
+    }
+    if (kind == CommandKind.DIGEST) {
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "only replicas log their results");
+    }
+    if (refusal == null && kind.isUserCommand()) {
+      byte[] command = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
+      refusal = versions.validate(command, effects.role());
     }
     if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
       // Not logged: where nobody uses effects there may be replicas that know of none.
@@ -271,7 +287,28 @@ final class Door implements ReplicaDoor {
     if (kind == CommandKind.UNDER_EPOCH && role.epoch() != sequence) {
       return Refusal.of(RefusalCode.EPOCH_OVER, Applier.epochOver(sequence, role.epoch()));
     }
-    return null;
+    return unavailable();
+  }
+
+  /** Returns why the state machine is of no use to clients; null if it is. */
+  private @Nullable Refusal unavailable() {
+    if (halt.halted()) {
+      return Refusal.of(RefusalCode.HALTED, halt.sentence());
+    }
+    String suspension = guard.suspension();
+    return suspension == null
+        ? null
+        : Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
+  }
+
+  /** Answers with a refusal and returns true if the state machine is of no use to clients. */
+  private boolean refusedAsUnavailable(ReplySink sink, long tag) {
+    Refusal refusal = unavailable();
+    if (refusal != null) {
+      sink.refused(tag, refusal);
+      sink.flush();
+    }
+    return refusal != null;
   }
 
   @Override
@@ -290,6 +327,12 @@ final class Door implements ReplicaDoor {
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> lending.ask(SnapshotLoan.Query.decode(question), sink, tag);
         case MEMBERS -> members.answer(sink, tag);
+        case UPGRADE -> {
+          if (!refusedAsUnavailable(sink, tag)) {
+            versions.upgrade(UpgradeRequest.decode(question), effects.role(), sink, tag);
+            flush();
+          }
+        }
       }
     } catch (IllegalArgumentException e) {
       sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, String.valueOf(e.getMessage())));
@@ -298,9 +341,7 @@ final class Door implements ReplicaDoor {
   }
 
   private void watch(EventPage.Query query, ReplySink sink, long tag) {
-    if (halt.halted()) {
-      sink.refused(tag, Refusal.of(RefusalCode.HALTED, halt.sentence()));
-      sink.flush();
+    if (refusedAsUnavailable(sink, tag)) {
       return;
     }
     long wait = Math.clamp(query.waitNanos(), 0, limits.readTimeout().toNanos());
@@ -320,9 +361,7 @@ final class Door implements ReplicaDoor {
       @Nullable Question question,
       ReplySink sink,
       long tag) {
-    if (halt.halted()) {
-      sink.refused(tag, Refusal.of(RefusalCode.HALTED, halt.sentence()));
-      sink.flush();
+    if (refusedAsUnavailable(sink, tag)) {
       return;
     }
     long deadline = clock.now().monotonicNanos() + limits.readTimeout().toNanos();
@@ -349,7 +388,9 @@ final class Door implements ReplicaDoor {
       sink.refused(tag, Refusal.of(RefusalCode.HALTED, halt.sentence()));
       sink.flush();
     } else if (command instanceof AdminCommand.TakeSnapshot) {
-      apply.offerSnapshot(sink, tag);
+      if (!refusedAsUnavailable(sink, tag)) {
+        apply.offerSnapshot(sink, tag);
+      }
     } else if (!queue.offerAdmin(command, sink, tag)) {
       sink.refused(tag, Refusal.of(RefusalCode.OVERLOADED, "too many admin requests wait"));
       sink.flush();
@@ -386,10 +427,13 @@ final class Door implements ReplicaDoor {
               List.of(),
               status.details());
     }
-    boolean healthy = halted == null && status.leader() != null;
+    String suspension = halted == null ? guard.suspension() : null;
+    boolean healthy = halted == null && suspension == null && status.leader() != null;
     String health = "ok";
     if (halted != null) {
       health = (halt.aside() ? "takes no part: " : "halted: ") + halted;
+    } else if (suspension != null) {
+      health = "suspended: " + suspension;
     } else if (!healthy) {
       health = "no leader known: " + status.roleReason();
     }
@@ -401,6 +445,9 @@ final class Door implements ReplicaDoor {
     SortedMap<String, Long> counters = metrics.snapshot();
     counters.putAll(transport.counters());
     progress.outbox().count(counters, clock.now().wallNanos());
+    counters.put(ReplicaReport.VERSION, (long) versions.version());
+    counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
+    counters.put(ReplicaReport.VERIFIED_INDEX, guard.verifier().verifiedIndex());
     counters.put("uptime_ms", (clock.now().monotonicNanos() - startedNanos) / 1_000_000);
     counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
     counters.put("consensus_time_ahead_ms", loop.aheadNanos() / 1_000_000);
@@ -412,7 +459,7 @@ final class Door implements ReplicaDoor {
     return new ReplicaReport(
         group,
         backend,
-        withRuntimeDetails(status),
+        withRuntimeDetails(status, suspension),
         progress.appliedSlot(),
         progress.appliedIndex(),
         log.sizeBytes(),
@@ -424,10 +471,13 @@ final class Door implements ReplicaDoor {
         metrics.roles().moments());
   }
 
-  private ReplicaStatus withRuntimeDetails(ReplicaStatus status) {
+  private ReplicaStatus withRuntimeDetails(ReplicaStatus status, @Nullable String suspension) {
     SortedMap<String, String> details = new TreeMap<>(status.details());
     if (identity.current().isKnown()) {
       details.put(GroupIdentity.DETAIL, identity.current().toString());
+    }
+    if (suspension != null) {
+      details.put(ReplicaReport.SUSPENDED, suspension);
     }
     String trouble = metrics.backups().trouble();
     if (!trouble.isEmpty()) {

@@ -27,16 +27,33 @@ final class GroupWatch {
   private final Transport transport;
   private Configuration inForce = Configuration.UNKNOWN; // guarded by this
 
-  GroupWatch(Membership members, Transport transport) {
+  private volatile Configuration latest;
+
+  /**
+   * Creates the watch.
+   *
+   * @param founders the voters until the log or the data directory names others
+   */
+  GroupWatch(Membership members, Transport transport, List<NodeId> founders) {
+    Configuration stored = members.configuration();
+    this.latest = stored.members().isEmpty() ? Configuration.ofVoters(founders) : stored;
     this.members = members;
     this.transport = transport;
   }
 
+  /** Returns the latest configuration, committed or not. Never blocks. */
+  Configuration latest() {
+    return latest;
+  }
+
   /** The log says so, committed or not. On the loop. */
-  void inForce(Configuration latest) {
-    members.inForce(latest);
+  void inForce(Configuration next) {
+    members.inForce(next);
     synchronized (this) {
-      inForce = latest;
+      inForce = next;
+    }
+    if (!next.members().isEmpty()) {
+      latest = next;
     }
     connect();
   }

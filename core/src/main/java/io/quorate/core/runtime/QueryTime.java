@@ -33,6 +33,11 @@ final class QueryTime implements QueryContext {
   }
 
   @Override
+  public int version() {
+    return applier.version();
+  }
+
+  @Override
   public long timeNanos() {
     if (!known) {
       timeNanos = time.at(clock.now(), applier.timeFloorNanos()).wallNanos();

@@ -6,11 +6,14 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
+import io.quorate.core.greeting.Announcement;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
+import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.members.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -27,6 +30,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
@@ -35,8 +39,10 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotMismatch;
 import io.quorate.core.time.GroupTime;
+import io.quorate.core.verify.VerifyMessage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +52,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One replica of one group: a pure core, surrounded by the loops that carry out what it decides.
  * Five actors: the loop, the log writer, the apply loop, and two for replicas that lag and for
- * snapshots; a sixth reads the log in search of damage, if it is asked to. Which threads run them
- * is the {@link ActorHost}'s business.
+ * snapshots; a sixth verifies results, and a seventh reads the log in search of damage. Which
+ * threads run them is the {@link ActorHost}'s business.
  */
 public final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -60,6 +66,8 @@ public final class Replica implements AutoCloseable {
    * @param members what the replica remembers of its group
    * @param effects handlers of effects; {@link EffectHost#NONE} if there are none
    * @param tracer is told of the commands that are executed; null: nobody is
+   * @param transport must encode messages with a {@link io.quorate.core.verify.PeerCodec}
+   * @param results keeps hashes of results for the next start; null if there is no such file
    */
   public record Parts(
       Seat seat,
@@ -77,43 +85,9 @@ public final class Replica implements AutoCloseable {
       Observer observer,
       Membership members,
       EffectHost effects,
-      @Nullable CommandTracer tracer) {
-
-    /** Without a tracer. */
-    public Parts(
-        Seat seat,
-        Backend backend,
-        StateMachine stateMachine,
-        LogStore log,
-        SnapshotStore snapshots,
-        ObjectStore objects,
-        Transport transport,
-        Clock clock,
-        ActorHost host,
-        RuntimeLimits limits,
-        SessionLimits sessionLimits,
-        ConsensusMetrics metrics,
-        Observer observer,
-        Membership members,
-        EffectHost effects) {
-      this(
-          seat,
-          backend,
-          stateMachine,
-          log,
-          snapshots,
-          objects,
-          transport,
-          clock,
-          host,
-          limits,
-          sessionLimits,
-          metrics,
-          observer,
-          members,
-          effects,
-          null);
-    }
+      @Nullable CommandTracer tracer,
+      ApplyOptions applyOptions,
+      @Nullable SmallFile results) {
 
     /** Of a replica that remembers nothing of the others, and has no handlers. */
     public Parts(
@@ -145,7 +119,10 @@ public final class Replica implements AutoCloseable {
           metrics,
           observer,
           Membership.unknown(seat.self(), seat.random().nextLong()),
-          EffectHost.NONE);
+          EffectHost.NONE,
+          null,
+          ApplyOptions.DEFAULT,
+          null);
     }
   }
 
@@ -153,7 +130,12 @@ public final class Replica implements AutoCloseable {
   private final class Inbound implements Transport.Listener {
     @Override
     public void onMessage(NodeId from, ProtocolMessage message) {
-      queue.receive(from, message);
+      versions.peers().heard(from);
+      if (message instanceof VerifyMessage verification) {
+        verifier.receive(from, verification);
+      } else {
+        queue.receive(from, message);
+      }
     }
 
     @Override
@@ -163,25 +145,39 @@ public final class Replica implements AutoCloseable {
 
     @Override
     public Greeting greeting(NodeId to) {
-      return parts.members().greeting(to);
+      return parts
+          .members()
+          .greeting(to)
+          .with(new Announcement(versions.version(), verifier.isEnabled()));
     }
 
     @Override
     public @Nullable String meet(NodeId from, Greeting theirs) {
-      String refused = parts.members().meet(from, theirs);
-      standAsideIfAsked();
-      return refused;
+      return afterHandshake(from, theirs, parts.members().meet(from, theirs));
     }
 
     @Override
     public @Nullable String meetCaller(NodeId from, Greeting theirs) {
-      String refused = parts.members().meetCaller(from, theirs);
+      return afterHandshake(from, theirs, parts.members().meetCaller(from, theirs));
+    }
+
+    private @Nullable String afterHandshake(
+        NodeId from, Greeting theirs, @Nullable String refused) {
       standAsideIfAsked();
+      if (refused == null) {
+        versions.peers().connected(from, theirs.stateMachine().version());
+        verifier.connected(from, theirs.stateMachine().verifiesResults());
+        if (versions.canUpgrade()) {
+          queue.wake();
+        }
+      }
       return refused;
     }
 
     @Override
     public void lost(NodeId from) {
+      versions.peers().disconnected(from);
+      verifier.disconnected(from);
       queue.disconnected(from);
     }
 
@@ -214,6 +210,14 @@ public final class Replica implements AutoCloseable {
   private final SnapshotTaker taker;
   private final Door door;
   private final SnapshotDesk lending;
+  private final Applier applier;
+  private final ApplyQueue tasks = new ApplyQueue();
+  private final Admission admission;
+  private final Batcher batcher;
+  private final VersionManager versions;
+  private final ResultVerifier verifier;
+  private final ApplyWatchdog watchdog;
+  private final ActorHost.Handle applyHandle;
 
   /** Null if there is no handler that it could call. */
   private final @Nullable OutboxRunner runner;
@@ -230,16 +234,18 @@ public final class Replica implements AutoCloseable {
             parts.observer(), (role, why) -> metrics.roles().ended(role, why, wallMillis(clock)));
     Seat seat = parts.seat();
 
-    Applier applier = new Applier(seat.group(), parts.stateMachine(), parts.sessionLimits());
+    applier =
+        new Applier(
+            seat.group(), parts.stateMachine(), parts.sessionLimits(), parts.applyOptions());
     SnapshotRef restored = restoreNewest(applier, parts.snapshots());
     DurableState durable = recover(parts, restored, limits.tailBytesMax());
-    GroupWatch group = new GroupWatch(parts.members(), parts.transport());
+    GroupWatch group = new GroupWatch(parts.members(), parts.transport(), seat.members());
     if (restored != null) {
       group.installed(restored);
     }
 
-    Admission admission = new Admission(limits.inFlightBytesMax());
-    Batcher batcher =
+    admission = new Admission(limits.inFlightBytesMax());
+    batcher =
         new Batcher(
             limits.batchBytesMax(), limits.batchCommandsMax(), () -> clock.now().monotonicNanos());
     IdentityTracker identity = new IdentityTracker(parts.members(), batcher, admission);
@@ -248,7 +254,6 @@ public final class Replica implements AutoCloseable {
     DiskWatch disk =
         new DiskWatch(parts.log(), parts.stateMachine(), !parts.backend().needs().objects());
     queue = new LoopQueue(limits, metrics);
-    ApplyQueue tasks = new ApplyQueue();
     ApplyProgress progress = new ApplyProgress(applier);
     DamageDesk desk = new DamageDesk(queue, parts.backend().repairs());
     LogWriter writer =
@@ -295,6 +300,18 @@ public final class Replica implements AutoCloseable {
             parts.observer(),
             this::roleChanged,
             group);
+    versions = new VersionManager(parts, group, progress, batcher, admission);
+    verifier =
+        new ResultVerifier(
+            parts,
+            versions.version(),
+            applier.history(),
+            group,
+            effects::role,
+            halt,
+            this::onVerdict);
+    watchdog = new ApplyWatchdog(applier, tasks, parts.applyOptions().applyTimeout());
+    ApplyGuard guard = new ApplyGuard(applier, verifier, watchdog, effects::role, metrics);
     taker =
         new SnapshotTaker(
             queue,
@@ -304,7 +321,8 @@ public final class Replica implements AutoCloseable {
             limits.snapshotsKept(),
             halt,
             metrics,
-            disk);
+            disk,
+            verifier);
     apply =
         new ApplyLoop(
             tasks,
@@ -329,6 +347,7 @@ public final class Replica implements AutoCloseable {
             this::wakeRunner,
             group,
             identity,
+            guard,
             parts.tracer() == null ? null : new ApplyTraces(parts.tracer(), seat, clock));
     loop =
         new ReplicaLoop(
@@ -346,7 +365,9 @@ public final class Replica implements AutoCloseable {
             pending,
             disk,
             time,
-            identity);
+            identity,
+            versions,
+            guard);
     door =
         new Door(
             seat.group(),
@@ -370,13 +391,19 @@ public final class Replica implements AutoCloseable {
             disk,
             lending,
             group,
-            identity);
+            identity,
+            versions,
+            guard);
 
     loop.restore(durable, parts.clock().now());
     parts.members().begin(loop::status);
     identity.applied(applier.identity());
     String name = seat.group() + "-" + seat.self();
-    tasks.begin(host(name + "-apply", apply));
+    if (verifier.isEnabled()) {
+      verifier.begin(host(name + "-verify", verifier));
+    }
+    applyHandle = host(name + "-apply", apply);
+    tasks.begin(applyHandle);
     taker.begin(host(name + "-snapshot", taker));
     effects.begin(host(name + "-log", writer), lending.begin(host(name + "-catch-up", reader)));
     queue.begin(host(name + "-loop", loop));
@@ -394,7 +421,39 @@ public final class Replica implements AutoCloseable {
 
   private void roleChanged() {
     parts.metrics().roles().changed(effects.role(), wallMillis(parts.clock()));
+    verifier.wake();
     wakeRunner();
+  }
+
+  private void onVerdict() {
+    tasks.wake();
+    taker.wake();
+    if (halt.halted() || verifier.suspension() != null) {
+      wakeAll();
+    }
+  }
+
+  /**
+   * Verifies the latest results and saves them, so that the next start can compare its whole
+   * replay. Call this before an orderly shutdown.
+   *
+   * @param done is run afterwards, on any thread; never if peers or the log do not respond
+   */
+  public void saveResults(Runnable done) {
+    verifier.flush(record -> {
+      // With an object store the next start may have an empty disk, so the log keeps a copy.
+      if (record == null || !parts.backend().needs().objects() || role().role() != Role.LEADER) {
+        done.run();
+        return;
+      }
+      byte[] payload = record.encode();
+      if (admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
+        batcher.prepend(CommandKind.DIGEST, payload, new OnReply(done), 0);
+        queue.wake();
+      } else {
+        done.run();
+      }
+    });
   }
 
   private static long wallMillis(Clock clock) {
@@ -462,18 +521,39 @@ public final class Replica implements AutoCloseable {
     parts.transport().close();
     halt.close();
     for (int i = handles.size() - 1; i >= 0; i--) {
-      handles.get(i).close();
+      if (!handles.get(i).equals(applyHandle)) {
+        handles.get(i).close();
+      }
     }
+    boolean applyStopped = closeApplyLoop();
     if (runner != null) {
       runner.stop();
     }
     loop.refuseEverything();
-    apply.refuseEverything();
+    if (applyStopped) {
+      apply.refuseEverything();
+    }
     taker.refuseEverything();
     lending.refuseEverything();
     parts.objects().close();
     parts.snapshots().close();
     parts.log().close();
+  }
+
+  /** Waits for the apply loop, unless it is stuck in a command. Returns true if it has stopped. */
+  private boolean closeApplyLoop() {
+    long call = applier.running();
+    Duration timeout =
+        watchdog.stallReason() == null ? parts.applyOptions().applyTimeout() : Duration.ZERO;
+    while (!applyHandle.close(timeout)) {
+      if (call != 0 && call == applier.running()) {
+        LOG.warn("closing although the state machine has not returned");
+        return false;
+      }
+      call = applier.running();
+      timeout = parts.applyOptions().applyTimeout();
+    }
+    return true;
   }
 
   private ActorHost.Handle host(String name, Actor actor) {

@@ -11,6 +11,7 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Actor;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
@@ -36,6 +37,9 @@ public final class ReplicaLoop implements Actor {
   private static final int READS_A_TURN_MAX = 4096;
   private static final long STATUS_EVERY_NANOS = 20_000_000;
 
+  /** Limits the changes of leader if all replicas are suspended. */
+  private static final long RESIGN_EVERY_NANOS = 10_000_000_000L;
+
   private final ReplicaCore core;
   private final LoopQueue queue;
   private final TurnEffects effects;
@@ -50,7 +54,8 @@ public final class ReplicaLoop implements Actor {
   private final PendingReplies pending;
   private final DiskWatch disk;
   private final SessionKeeper sessions;
-  private final DigestKeeper digests;
+  private final VersionManager versions;
+  private final ApplyGuard guard;
   private final CheckpointKeeper checkpoints;
   private final IdentityTracker identity;
   private final LeaderWait leaderWait = new LeaderWait();
@@ -71,6 +76,7 @@ public final class ReplicaLoop implements Actor {
   private long statusDueNanos = Long.MIN_VALUE;
   private long dueNanos = Long.MAX_VALUE;
   private long aheadNanos;
+  private long resignNanos = Long.MIN_VALUE;
 
   private volatile ReplicaStatus status;
   private volatile long aheadSeenNanos;
@@ -91,7 +97,9 @@ public final class ReplicaLoop implements Actor {
       PendingReplies pending,
       DiskWatch disk,
       GroupTime time,
-      IdentityTracker identity) {
+      IdentityTracker identity,
+      VersionManager versions,
+      ApplyGuard guard) {
     this.core = core;
     this.queue = queue;
     this.effects = effects;
@@ -108,7 +116,8 @@ public final class ReplicaLoop implements Actor {
     this.time = time;
     this.identity = identity;
     this.sessions = new SessionKeeper(progress, batcher, admission);
-    this.digests = new DigestKeeper(progress, batcher, admission);
+    this.versions = versions;
+    this.guard = guard;
     this.checkpoints = new CheckpointKeeper(progress, batcher, admission);
     this.status = core.status();
   }
@@ -174,6 +183,8 @@ public final class ReplicaLoop implements Actor {
       core.step(new Event.Applied(applied), now, out);
     }
     stepAdmin(now, out);
+    long watchdogDue = guard.watchdog().turn(now.monotonicNanos());
+    long resignDue = resignIfSuspended(now, out);
     boolean held = leaderWait.holds(out.role(), now.monotonicNanos());
     more |= stepReads(held, now, out);
     refuseGathered(out);
@@ -183,6 +194,7 @@ public final class ReplicaLoop implements Actor {
     // Messages of this turn may have emptied the pipeline: propose after them.
     boolean leads = out.role().role() == Role.LEADER;
     boolean backlogged = leads && apply.backlogBytes() > limits.applyBacklogBytesMax();
+    long versionDue = versions.turn(now.monotonicNanos(), out.role(), core.log());
     core.gathered(batcher.commands());
     while (!held && !backlogged && !core.saturated(batcher.hasFull(), now)) {
       Batch batch = batcher.cut();
@@ -204,7 +216,6 @@ public final class ReplicaLoop implements Actor {
     } else {
       boolean leader = role.role() == Role.LEADER;
       sessions.turn(now, lateNanos, role);
-      digests.turn(leader);
       checkpoints.turn(leader);
       if (needsIdentity && progress.appliedEpoch() == role.epoch()) {
         identityDue = identity.turn(now.monotonicNanos());
@@ -223,7 +234,25 @@ public final class ReplicaLoop implements Actor {
       return now.monotonicNanos();
     }
     long due = Math.min(core.deadlineNanos(), leaderWait.deadlineNanos());
-    return Math.min(Math.min(due, identityDue), calls.expireReads(now));
+    due = Math.min(due, Math.min(watchdogDue, resignDue));
+    due = Math.min(due, Math.min(identityDue, versionDue));
+    return Math.min(due, calls.expireReads(now));
+  }
+
+  /** Hands leadership over if this replica cannot serve. Returns the time of the next attempt. */
+  private long resignIfSuspended(Now now, TurnEffects out) {
+    if (out.role().role() != Role.LEADER || guard.suspension() == null) {
+      return Long.MAX_VALUE;
+    }
+    if (now.monotonicNanos() >= resignNanos) {
+      resignNanos = now.monotonicNanos() + RESIGN_EVERY_NANOS;
+      AdminCommand transfer = new AdminCommand.TransferLeadership(null);
+      core.step(
+          new Event.Admin(calls.add(new AdminCall(transfer, new OnReply(() -> {}), 0)), transfer),
+          now,
+          out);
+    }
+    return resignNanos;
   }
 
   private void stepReports(Now now, TurnEffects out) {

@@ -27,7 +27,11 @@ import org.slf4j.LoggerFactory;
 final class SnapshotTaker implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
 
-  private record Request(Capture capture, String nonce, @Nullable ReplySink sink, long tag) {}
+  /** How long a snapshot waits for its verification, for example behind a long replay. */
+  private static final long VERIFY_TIMEOUT_NANOS = 5_000_000_000L;
+
+  private record Request(
+      Capture capture, String nonce, long deadlineNanos, @Nullable ReplySink sink, long tag) {}
 
   private final AtomicReference<@Nullable Request> request = new AtomicReference<>();
   private final SnapshotStore store;
@@ -38,6 +42,7 @@ final class SnapshotTaker implements Actor {
   private final ConsensusMetrics metrics;
   private final DiskWatch disk;
   private final LoopQueue loop;
+  private final ResultVerifier verifier;
   private ActorHost.@Nullable Handle handle;
 
   SnapshotTaker(
@@ -48,7 +53,9 @@ final class SnapshotTaker implements Actor {
       int keep,
       HaltSwitch halt,
       ConsensusMetrics metrics,
-      DiskWatch disk) {
+      DiskWatch disk,
+      ResultVerifier verifier) {
+    this.verifier = verifier;
     this.loop = loop;
     this.store = store;
     this.leases = leases;
@@ -71,9 +78,14 @@ final class SnapshotTaker implements Actor {
 
   /** Takes over the capture; only while not busy; by the apply loop. */
   void offer(Capture capture, Now now, @Nullable ReplySink sink, long tag) {
-    request.set(new Request(capture, Long.toHexString(now.wallNanos()), sink, tag));
+    long deadlineNanos = now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
+    request.set(new Request(capture, Long.toHexString(now.wallNanos()), deadlineNanos, sink, tag));
+    wake();
+  }
+
+  void wake() {
     ActorHost.Handle own = handle;
-    if (own != null) {
+    if (own != null && busy()) {
       own.wake();
     }
   }
@@ -87,6 +99,9 @@ final class SnapshotTaker implements Actor {
     }
     if (work == null) {
       return Long.MAX_VALUE;
+    }
+    if (!verifier.allows(work.capture.lastIndex()) && now.monotonicNanos() < work.deadlineNanos) {
+      return work.deadlineNanos;
     }
     // Whoever is answered may ask for the next one at once.
     SnapshotRef saved;
@@ -114,6 +129,10 @@ final class SnapshotTaker implements Actor {
 
   private SnapshotRef save(Request work, Now now) {
     try (Capture capture = work.capture) {
+      String doubt = verifier.doubt();
+      if (doubt != null && capture.lastIndex() > verifier.verifiedIndex()) {
+        throw new StateNotSaved("the state may be wrong: " + doubt);
+      }
       SnapshotRef draft = capture.draft("");
       SnapshotRef saved = existing(draft.slot());
       if (saved == null) {

@@ -300,24 +300,31 @@ public final class ThreadHost implements ActorHost {
 
     @Override
     public void close() {
+      boolean unused = close(Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    @Override
+    public boolean close(Duration timeout) {
       closed = true;
       wake();
       rouse();
       Thread current = Thread.currentThread();
       if (current.equals(thread) || current.equals(turning)) {
-        return;
+        return true;
       }
       boolean interrupted = false;
-      while (true) {
-        try {
-          over.await();
-          break;
-        } catch (InterruptedException e) {
-          interrupted = true;
+      try {
+        while (true) {
+          try {
+            return over.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+          } catch (InterruptedException e) {
+            interrupted = true;
+          }
         }
-      }
-      if (interrupted) {
-        current.interrupt();
+      } finally {
+        if (interrupted) {
+          current.interrupt();
+        }
       }
     }
   }

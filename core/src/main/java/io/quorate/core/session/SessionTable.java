@@ -78,6 +78,8 @@ public final class SessionTable {
   private int generation;
 
   private IdentityRows identity = IdentityRows.NONE;
+  private int version = VersionRows.INITIAL;
+  private int versionRows;
 
   private @Nullable Session executing;
   private long executingSequence;
@@ -92,7 +94,12 @@ public final class SessionTable {
 
   /** Number of sessions of clients. */
   public int size() {
-    return sessions.size() - identity.sessions().size();
+    return sessions.size() - identity.sessions().size() - versionRows;
+  }
+
+  /** Returns the active version of the state machine, see {@link VersionRows}. */
+  public int version() {
+    return version;
   }
 
   /** Returns the rows that hold the group id; the same instance until they change. */
@@ -229,7 +236,8 @@ public final class SessionTable {
   /** Ends a session; false if there was none. */
   public boolean close(long session) {
     int position = sessions.find(session);
-    if (position < 0) {
+    // A forced recovery closes all recently opened sessions; the version must not go back.
+    if (position < 0 || VersionRows.versionOf(sessions.at(position).nonce) > 0) {
       return false;
     }
     drop(sessions.at(position));
@@ -402,6 +410,11 @@ public final class SessionTable {
     sessions.add(row);
     byNonce.put(row.nonce, row.id);
     updateIdentity(row);
+    int activated = VersionRows.versionOf(row.nonce);
+    if (activated > 0) {
+      version = Math.max(version, activated);
+      versionRows++;
+    }
     earliestExpiryNanos = Math.min(earliestExpiryNanos, row.deadlineNanos(graceNanos));
   }
 

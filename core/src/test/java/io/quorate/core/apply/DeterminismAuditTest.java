@@ -206,7 +206,7 @@ final class DeterminismAuditTest {
 
   private static CommandContext context(long index, Outbox outbox, EventRing events) {
     CommandContext context = new CommandContext(GroupId.of("g"), outbox, events);
-    context.move(index, 1, 1_000 + index);
+    context.move(index, 1, 1_000 + index, 1);
     return context;
   }
 

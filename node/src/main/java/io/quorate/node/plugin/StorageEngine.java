@@ -31,6 +31,15 @@ public interface StorageEngine {
       return null;
     }
 
+    /**
+     * Returns the file in which the replica keeps hashes of its results, to check the replay after
+     * a restart. It is replaced about once a second, and need not be synced. If this returns null,
+     * a replay is compared with other replicas only.
+     */
+    default @Nullable SmallFile results() {
+      return null;
+    }
+
     /** Frees the files and their lock; twice is harmless. */
     @Override
     void close();

@@ -82,6 +82,11 @@ final class DiskStorageEngine implements StorageEngine {
     }
 
     @Override
+    public SmallFile results() {
+      return storage.results();
+    }
+
+    @Override
     public void close() {
       storage.close();
     }

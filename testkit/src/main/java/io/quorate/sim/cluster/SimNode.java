@@ -5,6 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.members.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Backend;
@@ -20,6 +21,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.Replica;
+import io.quorate.core.verify.PeerCodec;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
@@ -59,6 +61,7 @@ public final class SimNode implements VirtualHost.Machine {
   private final SimDisk disk;
   private final SimClock clock;
   private final SimRandom random;
+  private final SimRandom verifierRandom;
   private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
   private int incarnation;
   private CrashSwitch power = new CrashSwitch();
@@ -84,6 +87,7 @@ public final class SimNode implements VirtualHost.Machine {
     this.disk = disk;
     this.clock = clock;
     this.random = world.random("node/" + id);
+    this.verifierRandom = world.random("verifier/" + id);
     cluster.network().attach(id, this::arrive);
   }
 
@@ -196,7 +200,7 @@ public final class SimNode implements VirtualHost.Machine {
             world,
             cluster.network(),
             id,
-            cluster.backend().codec(),
+            new PeerCodec(cluster.backend().codec()),
             ownPower,
             (to, message) -> onLeave(rules, to, message));
     transport = ownTransport;
@@ -229,7 +233,10 @@ public final class SimNode implements VirtualHost.Machine {
             new ConsensusMetrics(),
             new HaltWatch(this, world, cluster.oracle()),
             ownMembers,
-            effects(ownPower));
+            effects(ownPower),
+            null,
+            ApplyOptions.DEFAULT,
+            disk.results());
     try {
       replica = Replica.start(parts);
       connect(incarnation);
@@ -585,6 +592,9 @@ public final class SimNode implements VirtualHost.Machine {
   @Override
   public long delayNanos(String actor) {
     ClusterOptions options = cluster.options();
+    if (actor.endsWith("-verify")) {
+      return 1_000 + verifierRandom.exponential(options.turnMeanNanos());
+    }
     if (actor.endsWith("-log") || actor.endsWith("-snapshot")) {
       return options.syncLeastNanos() + random.exponential(options.syncMeanNanos());
     }

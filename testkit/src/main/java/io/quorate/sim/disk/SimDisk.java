@@ -66,6 +66,7 @@ public final class SimDisk {
   private byte @Nullable [] hardState;
   private byte @Nullable [] hardStateBefore;
   private byte @Nullable [] members;
+  private byte @Nullable [] results;
   private LogBase base = LogBase.EMPTY;
   private final HashSet<ChainHash> lost = new HashSet<>();
   private @Nullable BeforeTruncation beforeTruncation;
@@ -142,6 +143,21 @@ public final class SimDisk {
     };
   }
 
+  /** Returns the file with the hashes of the replica's results. */
+  public SmallFile results() {
+    return new SmallFile() {
+      @Override
+      public byte @Nullable [] read() {
+        return results;
+      }
+
+      @Override
+      public void replace(byte[] bytes) {
+        results = bytes.clone();
+      }
+    };
+  }
+
   /** What was on a disk at one time. */
   public static final class Copy {
     private final SimDisk held = new SimDisk();
@@ -179,6 +195,7 @@ public final class SimDisk {
     snapshots.addAll(other.snapshots);
     hardState = other.hardState;
     members = other.members;
+    results = other.results;
     base = other.base;
     hardStateBefore = other.hardStateBefore;
     memory = other.memory;
@@ -389,6 +406,7 @@ public final class SimDisk {
     hardState = null;
     hardStateBefore = null;
     members = null;
+    results = null;
     base = LogBase.EMPTY;
     lost.clear();
     pendingLoss.clear();

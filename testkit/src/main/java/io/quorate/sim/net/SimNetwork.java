@@ -5,6 +5,7 @@ package io.quorate.sim.net;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,7 +49,10 @@ public final class SimNetwork {
     }
   }
 
+  private static final long UNTRACED_NANOS = 100_000;
+
   private final World world;
+  private final SimRandom untracedRandom;
   private final BiFunction<String, String, LinkProfile> profiles;
   private final TreeMap<String, Link> links = new TreeMap<>();
   private final Map<NodeId, Inbound> inbounds = new TreeMap<>();
@@ -65,6 +69,7 @@ public final class SimNetwork {
    */
   public SimNetwork(World world, BiFunction<String, String, LinkProfile> profiles) {
     this.world = world;
+    this.untracedRandom = world.random("net/untraced");
     this.profiles = profiles;
   }
 
@@ -171,6 +176,20 @@ public final class SimNetwork {
     if (link.duplicates()) {
       world.coverage().hit("net.duplicated");
       link.carryAgain(sizeBytes, () -> arrive(from, to, arriving));
+    }
+  }
+
+  /**
+   * Sends a frame of the runtime, not of the protocol. It is subject to partitions, delay and
+   * reordering, but stays out of traces, message counts and scripted faults, which are about the
+   * protocol.
+   */
+  void sendUntraced(NodeId from, NodeId to, Frame frame) {
+    Inbound inbound = inbounds.get(to);
+    if (inbound != null && !link(from.value(), to.value()).isCut()) {
+      world.after(
+          UNTRACED_NANOS + untracedRandom.exponential(UNTRACED_NANOS),
+          () -> inbound.arrive(from, frame));
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.verify.VerifyMessage;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.World;
@@ -83,6 +84,14 @@ public final class SimTransport implements Transport {
     if (closed || messages.isEmpty()) {
       return;
     }
+    if (messages.getFirst() instanceof VerifyMessage message) { // the runtime sends these alone
+      network.sendUntraced(
+          self,
+          to,
+          new SimNetwork.Frame(
+              List.of(codec.encode(message)), List.of(message.name()), List.of(message), this));
+      return;
+    }
     crash.call("send to " + to);
     boolean crowded = network.isCrowded(self, to);
     List<ProtocolMessage> ahead =
@@ -129,7 +138,9 @@ public final class SimTransport implements Transport {
         world.fail("the codec refuses its own " + frame.names().get(i) + ": " + e.getMessage());
         return;
       }
-      world.tell(TraceKind.DELIVER, self.value(), from.value(), message, i);
+      if (!(message instanceof VerifyMessage)) {
+        world.tell(TraceKind.DELIVER, self.value(), from.value(), message, i);
+      }
       to.onMessage(from, message);
     }
     to.flush();

@@ -4,6 +4,7 @@ package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
+import io.quorate.core.greeting.Announcement;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
@@ -39,7 +40,9 @@ final class Handshake {
             .setIncarnationLow(config.incarnation().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
             .setSettingsHash(config.settingsHash())
-            .setGroupId(greeting.identity().value());
+            .setGroupId(greeting.identity().value())
+            .setStateMachineVersion(greeting.stateMachine().version())
+            .setVerifiesResults(greeting.stateMachine().verifiesResults());
     Starts starts = greeting.starts();
     if (!starts.isEmpty()) {
       hello
@@ -89,7 +92,8 @@ final class Handshake {
                 met.getAcknowledgedSlot())
             : null,
         admission(theirs),
-        new GroupIdentity(theirs.getGroupId()));
+        new GroupIdentity(theirs.getGroupId()),
+        new Announcement(theirs.getStateMachineVersion(), theirs.getVerifiesResults()));
   }
 
   /** Returns the random id of the process that sent the hello. */

@@ -262,7 +262,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
           record.detail() == CommandKind.EFFECT.number() ? Right.OPERATE : Right.WRITE;
       case Records.What.ADMIN -> Right.OPERATE;
       case Records.What.ASK ->
-          record.detail() == Gateway.Subject.SNAPSHOTS.number() ? Right.OPERATE : Right.READ;
+          record.detail() == Gateway.Subject.SNAPSHOTS.number()
+                  || record.detail() == Gateway.Subject.UPGRADE.number()
+              ? Right.OPERATE
+              : Right.READ;
       default -> Right.READ;
     };
   }

@@ -1,0 +1,26 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The settings of {@code quorate.state-machine}.
+ *
+ * @param autoUpgrade whether the leader activates a version as soon as all voters support it
+ * @param verifyResults whether results are compared with peers and with the previous run
+ * @param applyTimeout how long one command or query may run before the replica is unhealthy
+ * @param skipped the commands that fail without reaching the state machine
+ */
+public record ApplyOptions(
+    boolean autoUpgrade, boolean verifyResults, Duration applyTimeout, List<CommandId> skipped) {
+  /** Automatic upgrades, verified results, a timeout of 30 s, and no skipped commands. */
+  public static final ApplyOptions DEFAULT =
+      new ApplyOptions(true, true, Duration.ofSeconds(30), List.of());
+
+  /** Copies the list. */
+  public ApplyOptions {
+    skipped = List.copyOf(skipped);
+  }
+}

@@ -1,0 +1,38 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+
+/**
+ * Identifies a logged command, as in {@code 4711-9f3a12c4}. The checksum of its bytes ensures that
+ * a mistyped index, or the same index in another group, does not match another command.
+ */
+public record CommandId(long index, int checksum) {
+  private static final int CHECKSUM_DIGITS = 8;
+
+  /** Returns the id of the command with this index and payload. */
+  public static CommandId of(long index, byte[] payload) {
+    CRC32C crc = new CRC32C();
+    crc.update(payload);
+    return new CommandId(index, (int) crc.getValue());
+  }
+
+  /** Parses what {@link #toString} returns; throws {@link IllegalArgumentException} otherwise. */
+  public static CommandId parse(String text) {
+    if (!text.matches("[1-9][0-9]{0,17}-[0-9a-fA-F]{" + CHECKSUM_DIGITS + "}")) {
+      throw new IllegalArgumentException(
+          "\"" + text + "\" is not a command id. Copy an id such as 4711-9f3a12c4 from the log");
+    }
+    int dash = text.indexOf('-');
+    return new CommandId(
+        Long.parseLong(text.substring(0, dash)),
+        (int) Long.parseLong(text.substring(dash + 1), 16));
+  }
+
+  @Override
+  public String toString() {
+    return index + "-" + HexFormat.of().toHexDigits(checksum);
+  }
+}

@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.api.statemachine.TypedStateMachine;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.Slab;
+import java.util.Locale;
+
+/**
+ * A command in the log, for messages and tools.
+ *
+ * @param session 0 if it has none
+ * @param payload do not modify
+ */
+public record LoggedCommand(
+    long index, CommandKind kind, long session, long sequence, byte[] payload) {
+
+  /** Returns the command at a cursor. */
+  public static LoggedCommand at(Slab.Cursor cursor, long index) {
+    return new LoggedCommand(
+        index, cursor.kind(), cursor.session(), cursor.sequence(), cursor.payload());
+  }
+
+  /** Returns the command of an entry that has this index. */
+  public static LoggedCommand in(Entry entry, long index) {
+    Slab.Cursor cursor = new Slab.Cursor().reset(entry);
+    for (long at = entry.firstIndex(); at <= index; at++) {
+      Check.that(cursor.advance(), "%s has no command %s", entry, index);
+    }
+    return at(cursor, index);
+  }
+
+  /** Returns the id with which an operator can skip this command. */
+  public CommandId id() {
+    return CommandId.of(index, payload);
+  }
+
+  /** Returns the kind of the record, in lower case. */
+  public String type() {
+    return kind.isUserCommand()
+        ? "command"
+        : kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /** Returns the simple name of the command's class if the machine can decode it, else its kind. */
+  public String type(StateMachine machine) {
+    StateMachine own = machine instanceof DeterminismAudit audit ? audit.audited() : machine;
+    if (!kind.isUserCommand() || !(own instanceof TypedStateMachine<?, ?, ?> typed)) {
+      return type();
+    }
+    try {
+      return typed.commands().decode(payload.clone()).getClass().getSimpleName();
+    } catch (RuntimeException | Error e) { // decoding may be what crashed
+      return "unknown";
+    }
+  }
+
+  /** Returns a text such as "command 4711 (session 12, 38 bytes, type Pay)". */
+  public String describe(String type) {
+    return "command "
+        + index
+        + (session == 0 ? " (no session, " : " (session " + session + ", ")
+        + payload.length
+        + " bytes"
+        + (type.equals("command") ? ")" : ", type " + type + ")");
+  }
+
+  /** Returns the sentence that explains how to skip this command. */
+  public String howToSkip() {
+    return "To skip it on all replicas, run quorate admin skip " + id();
+  }
+}

@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.log.Entry;
+import io.quorate.core.verify.Digest;
+import io.quorate.core.verify.ResultHistory;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** Hashes the outcomes of one entry's commands, and adds them to the history. */
+final class ResultHasher {
+  /** Stands for any exception: their texts can differ between JVMs. */
+  private static final long FAILURE = -1;
+
+  private final ResultHistory history;
+  private final StateMachine machine;
+  private final CRC32C crc = new CRC32C();
+  private int[] hashes = new int[16];
+  private long firstIndex;
+
+  ResultHasher(ResultHistory history, StateMachine machine) {
+    this.history = history;
+    this.machine = machine;
+  }
+
+  void begin(Entry entry) {
+    if (hashes.length < entry.count()) {
+      hashes = new int[2 * entry.count()];
+    }
+    Arrays.fill(hashes, 0, entry.count(), 0);
+    firstIndex = entry.firstIndex();
+  }
+
+  /**
+   * Adds the outcome of a command.
+   *
+   * @param result null if it failed
+   */
+  void add(long index, byte @Nullable [] result) {
+    long outcome = result == null ? FAILURE : (long) result.length << 32 | checksum(result);
+    // Mixed with the index, so that two differences are unlikely to cancel out in the sum.
+    long mixed = (outcome + index * 0x9e3779b97f4a7c15L) * 0xbf58476d1ce4e5b9L;
+    mixed = (mixed ^ (mixed >>> 31)) * 0x94d049bb133111ebL;
+    hashes[(int) (index - firstIndex)] += (int) (mixed >>> 32);
+  }
+
+  /**
+   * Completes the entry.
+   *
+   * @param checkpoint whether all replicas take a snapshot here
+   */
+  void end(Entry entry, boolean checkpoint) {
+    boolean digestDue = checkpoint || entry.slot() % Digest.EVERY_SLOTS == 0;
+    history.append(entry, hashes, digestDue ? digest(entry) : Digest.NONE);
+  }
+
+  private Digest digest(Entry entry) {
+    try {
+      byte[] digest = machine.digest();
+      return digest == null
+          ? Digest.NONE
+          : new Digest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
+    } catch (Exception e) { // a digest is meant to find faults, not to stop all replicas
+      return Digest.NONE;
+    }
+  }
+
+  private long checksum(byte[] bytes) {
+    crc.reset();
+    crc.update(bytes, 0, bytes.length);
+    return crc.getValue();
+  }
+}

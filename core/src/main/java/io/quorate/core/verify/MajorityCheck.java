@@ -1,0 +1,271 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.verify.VerifyMessage.Request;
+import io.quorate.core.verify.VerifyMessage.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares this replica's results with those of the voters, in rounds. Each replica judges only
+ * itself, so the leader has no special weight. A round covers the commands since the last confirmed
+ * one, and stays open until a majority agrees with this replica or agrees on something else.
+ *
+ * <p>Pure: it has no threads, clock or IO. Confined to one thread.
+ */
+public final class MajorityCheck {
+  private static final int SAMPLES_PER_RESPONSE = 32;
+
+  /** The state of the current round. */
+  public sealed interface Verdict {}
+
+  /** No round is open: a majority agrees up to {@link #confirmedIndex()}. */
+  public record Confirmed() implements Verdict {}
+
+  /** Answers that can complete a majority are expected soon. */
+  public record Waiting() implements Verdict {}
+
+  /** Too few voters are reachable and compare results. None of them differs. */
+  public record NoMajority() implements Verdict {}
+
+  /** A voter differs, and no majority has decided. */
+  public record Disputed(NodeId peer, Difference difference) implements Verdict {}
+
+  /** A majority agrees on something else: this replica is wrong. */
+  public record Outvoted(List<NodeId> majority, Difference difference) implements Verdict {}
+
+  private final NodeId self;
+  private final int version;
+  private final ResultHistory history;
+  private final BiConsumer<NodeId, VerifyMessage> send;
+  private final TreeMap<NodeId, Witness> witnesses = new TreeMap<>();
+
+  /** The latest request of each peer, until this replica has applied its slot. */
+  private final TreeMap<NodeId, Request> unanswered = new TreeMap<>();
+
+  private long confirmedIndex;
+  private @Nullable Position confirmed;
+
+  /** The end of the open round. */
+  private @Nullable Position target;
+
+  private long deadlineNanos = Long.MAX_VALUE;
+
+  /**
+   * Creates the check of one replica.
+   *
+   * @param version of its code
+   */
+  public MajorityCheck(
+      NodeId self, int version, ResultHistory history, BiConsumer<NodeId, VerifyMessage> send) {
+    this.self = self;
+    this.version = version;
+    this.history = history;
+    this.send = send;
+  }
+
+  /** Returns the index up to which this replica's results are known to be right. */
+  public long confirmedIndex() {
+    return confirmedIndex;
+  }
+
+  /** Returns the end of the last round that a majority confirmed; null if there was none. */
+  public @Nullable Position confirmed() {
+    return confirmed;
+  }
+
+  /** Returns true while a round is open. */
+  public boolean inRound() {
+    return target != null;
+  }
+
+  /** Handles a new connection. The peer may have restarted, so its last answer is void. */
+  public void connected(NodeId peer, boolean comparesResults) {
+    unanswered.remove(peer);
+    witnesses.remove(peer);
+    if (comparesResults) {
+      witnesses.put(peer, new Witness());
+    }
+  }
+
+  /** Handles the end of a connection. */
+  public void disconnected(NodeId peer) {
+    Witness witness = witnesses.get(peer);
+    if (witness != null) {
+      witness.setReachable(false);
+    }
+  }
+
+  /** Returns this replica and the reachable peers that compare results. */
+  public Configuration reachable() {
+    List<NodeId> nodes = new ArrayList<>(List.of(self));
+    nodes.addAll(witnesses.keySet().stream().filter(this::isReachable).toList());
+    return Configuration.ofVoters(nodes);
+  }
+
+  /** Handles a message of a peer. */
+  public void receive(NodeId from, VerifyMessage message, long nowNanos) {
+    Witness witness = witnesses.get(from);
+    if (witness == null) {
+      return;
+    }
+    witness.setReachable(true);
+    Position end = target;
+    if (message instanceof Request request) {
+      unanswered.put(from, request);
+    } else if (message instanceof Response response && end != null && witness.expects(response)) {
+      witness.answered(
+          response.request(),
+          history.compare(response.samples(), confirmedIndex),
+          digestOf(end),
+          response.version() == version ? response.digest() : Digest.NONE,
+          nowNanos);
+    }
+  }
+
+  /**
+   * Answers the requests whose slots are applied.
+   *
+   * @return the lowest slot that a request still waits for
+   */
+  public long answerRequests() {
+    long applied = history.last().slot();
+    long awaited = Long.MAX_VALUE;
+    for (NodeId peer : List.copyOf(unanswered.keySet())) {
+      Request request = unanswered.get(peer);
+      if (request != null && request.slot() <= applied) {
+        unanswered.remove(peer);
+        List<Sample> samples = history.sample(request.from(), request.to(), SAMPLES_PER_RESPONSE);
+        Digest digest = history.digestAt(request.digestSlot());
+        send.accept(peer, new Response(request, samples, version, digest));
+      } else if (request != null) {
+        awaited = Math.min(awaited, request.slot());
+      }
+    }
+    return awaited;
+  }
+
+  /**
+   * Accepts results without a round: those in a snapshot, whose writer has verified them, and those
+   * that a replay has reproduced.
+   */
+  public void assumeCorrect(long replayedIndex) {
+    long index = Math.max(replayedIndex, history.origin());
+    if (index > confirmedIndex) {
+      confirmedIndex = index;
+      confirmed = null;
+      target = null;
+    }
+  }
+
+  /** Opens a round over everything that has been applied so far. */
+  public void startRound() {
+    target = history.last();
+    witnesses.values().forEach(Witness::reset);
+  }
+
+  /**
+   * Sends the requests that are due, and counts the answers.
+   *
+   * @param leads whether this replica leads; only then is it a majority on its own, because a
+   *     follower may not know all voters yet
+   */
+  public Verdict evaluate(Configuration voters, boolean leads, long nowNanos) {
+    deadlineNanos = Long.MAX_VALUE;
+    Position end = target;
+    if (end == null) {
+      return new Confirmed();
+    }
+    Map<NodeId, Witness> voting = new TreeMap<>(witnesses);
+    voting.keySet().removeIf(peer -> !voters.isVoter(peer));
+    if (!voters.quorumHolds(node -> node.equals(self) || voting.containsKey(node))
+        || (voting.isEmpty() && !leads)) {
+      return new NoMajority();
+    }
+    Request request = new Request(end.slot(), confirmedIndex, end.index(), digestOf(end).slot());
+    voting.forEach((peer, witness) -> {
+      Request due = witness.poll(request, nowNanos);
+      if (due != null) {
+        send.accept(peer, due);
+      }
+      deadlineNanos = Math.min(deadlineNanos, witness.deadlineNanos());
+    });
+    Verdict verdict = count(voters, voting);
+    if (verdict instanceof Confirmed) {
+      confirmedIndex = end.index();
+      confirmed = end;
+      target = null;
+    }
+    return verdict;
+  }
+
+  /** Returns the time at which {@link #evaluate} must repeat a request. */
+  public long deadlineNanos() {
+    return target == null ? Long.MAX_VALUE : deadlineNanos;
+  }
+
+  private Verdict count(Configuration voters, Map<NodeId, Witness> voting) {
+    Disputed dispute = null;
+    boolean awaited = false;
+    for (Map.Entry<NodeId, Witness> each : voting.entrySet()) {
+      Difference difference = each.getValue().difference();
+      awaited |= each.getValue().isAwaited();
+      if (difference != null) {
+        List<NodeId> others = agreeingOn(difference, voting);
+        if (each.getValue().state() == Witness.State.DIFFERS
+            && voters.quorumHolds(others::contains)) {
+          return new Outvoted(others, difference);
+        }
+        dispute = new Disputed(each.getKey(), difference);
+      }
+    }
+    // A peer that lacks part of the range must not outvote, or overtake, one that has all of it.
+    boolean countAbstentions = dispute == null && !awaited;
+    if (voters.quorumHolds(node -> node.equals(self) || agrees(node, countAbstentions))) {
+      return new Confirmed();
+    }
+    if (dispute != null) {
+      return dispute;
+    }
+    return awaited && voters.quorumHolds(node -> node.equals(self) || isReachable(node))
+        ? new Waiting()
+        : new NoMajority();
+  }
+
+  private static List<NodeId> agreeingOn(Difference difference, Map<NodeId, Witness> voting) {
+    List<NodeId> peers = new ArrayList<>();
+    voting.forEach((peer, witness) -> {
+      Difference theirs = witness.difference();
+      if (witness.state() == Witness.State.DIFFERS
+          && theirs != null
+          && theirs.matches(difference)) {
+        peers.add(peer);
+      }
+    });
+    return peers;
+  }
+
+  private boolean agrees(NodeId peer, boolean countAbstentions) {
+    Witness witness = witnesses.get(peer);
+    return witness != null
+        && (witness.state() == Witness.State.AGREES
+            || (countAbstentions && witness.state() == Witness.State.ABSTAINS));
+  }
+
+  private boolean isReachable(NodeId peer) {
+    Witness witness = witnesses.get(peer);
+    return witness != null && witness.isReachable();
+  }
+
+  /** Returns the digest that a round compares: the latest one, unless it was compared before. */
+  private Digest digestOf(Position end) {
+    return end.digest().index() > confirmedIndex ? end.digest() : Digest.NONE;
+  }
+}

@@ -1,0 +1,79 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.Bytes;
+import io.quorate.core.port.MessageCodec;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.verify.VerifyMessage.Request;
+import io.quorate.core.verify.VerifyMessage.Response;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/**
+ * Encodes all messages between replicas: those of a backend, and {@link VerifyMessage}.
+ *
+ * <pre>
+ * offset  bytes
+ *      0      8  a zero byte, with which no protobuf message starts, and "verify1"
+ *      8     32  the request: slot, from, to, slot of the digest
+ *     40      4  responses only: version
+ *     44     20  digest: slot, index, value
+ *     64      4  number of samples
+ *     68         samples: index (8), sum (4)
+ * </pre>
+ */
+public record PeerCodec(MessageCodec backend) implements MessageCodec {
+  private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
+  private static final int REQUEST_BYTES = 40;
+  private static final int SAMPLES_AT = 64;
+
+  @Override
+  public WireMessage encode(ProtocolMessage message) {
+    if (message instanceof Request request) {
+      return new WireMessage(start(request, REQUEST_BYTES).array(), List.of());
+    }
+    if (message instanceof Response response) {
+      ByteBuffer out = start(response.request(), SAMPLES_AT + Sample.sizeBytes(response.samples()));
+      Digest digest = response.digest();
+      out.putInt(response.version());
+      out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
+      Sample.write(response.samples(), out);
+      return new WireMessage(out.array(), List.of());
+    }
+    return backend.encode(message);
+  }
+
+  private static ByteBuffer start(Request request, int sizeBytes) {
+    return ByteBuffer.allocate(sizeBytes)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(MAGIC)
+        .putLong(request.slot())
+        .putLong(request.from())
+        .putLong(request.to())
+        .putLong(request.digestSlot());
+  }
+
+  @Override
+  public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
+    byte[] head = wire.head();
+    if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
+      return backend.decode(wire);
+    }
+    ByteBuffer in = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
+    in.position(Long.BYTES);
+    Request request = new Request(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    if (!in.hasRemaining()) {
+      return request;
+    }
+    try {
+      int version = in.getInt();
+      Digest digest = new Digest(in.getLong(), in.getLong(), in.getInt());
+      return new Response(request, Sample.read(in), version, digest);
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new MalformedMessage("a verification response is truncated", e);
+    }
+  }
+}

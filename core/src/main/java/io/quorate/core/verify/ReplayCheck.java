@@ -1,0 +1,98 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.Entry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the replay after a restart with the results of the previous run. A difference counts
+ * only at the end of the record, where the chain hash proves that both runs applied the same log.
+ * Confined to the apply loop; the accessors are thread-safe.
+ */
+public final class ReplayCheck {
+  private final ResultHistory history;
+  private final int version;
+  private volatile @Nullable ResultRecord record;
+  private volatile @Nullable Difference difference;
+  private volatile long verifiedIndex;
+  private int nextSample;
+
+  /**
+   * Starts a check.
+   *
+   * @param record of the previous run; null if there is none
+   * @param version of the running code
+   */
+  public ReplayCheck(ResultHistory history, @Nullable ResultRecord record, int version) {
+    this.history = history;
+    this.version = version;
+    this.record = record;
+    afterSnapshot();
+  }
+
+  /** Returns true until the replay has passed the end of the record. */
+  public boolean isPending() {
+    return record != null;
+  }
+
+  /** Returns the difference that the replay has shown so far; null if there is none. */
+  public @Nullable Difference difference() {
+    return difference;
+  }
+
+  /** Returns the index up to which the replay has reproduced the record; 0 while it is pending. */
+  public long verifiedIndex() {
+    return verifiedIndex;
+  }
+
+  /** Ends the check if the state that was just restored includes the whole record. */
+  public void afterSnapshot() {
+    ResultRecord expected = record;
+    difference = null;
+    if (expected != null && history.last().slot() >= expected.end().slot()) {
+      record = null;
+    }
+  }
+
+  /** Ends the check if the next entry shows that the record is of a log that was lost. */
+  public void before(Entry entry) {
+    ResultRecord expected = record;
+    if (expected == null) {
+      return;
+    }
+    Position end = expected.end();
+    if (entry.epoch() > end.epoch()
+        || (entry.slot() == end.slot() && !entry.hash().equals(end.hash()))) {
+      difference = null;
+      record = null;
+    }
+  }
+
+  /**
+   * Checks the entry that was just applied.
+   *
+   * @return the first difference, once it is certain; otherwise null
+   */
+  public @Nullable Difference after(Entry entry) {
+    ResultRecord expected = record;
+    if (expected == null) {
+      return null;
+    }
+    List<Sample> samples = expected.samples();
+    int passed = nextSample;
+    while (nextSample < samples.size() && samples.get(nextSample).index() <= entry.lastIndex()) {
+      nextSample++;
+    }
+    boolean atEnd = entry.slot() == expected.end().slot();
+    if (difference == null && (atEnd || nextSample > passed)) {
+      difference = expected.differenceFrom(history, version);
+    }
+    if (atEnd && difference == null) {
+      verifiedIndex = entry.lastIndex();
+      record = null;
+    }
+    return atEnd ? difference : null;
+  }
+}

@@ -1,0 +1,205 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rolling hash of the results that this process has computed. The hash is a sum, so any range
+ * of commands can be compared, and snapshots need not contain it. Recent sums are kept for every
+ * command and older ones more sparsely, in 1.1 MiB at most. Thread-safe.
+ */
+public final class ResultHistory {
+  /** The number of recent commands whose sums are all kept. */
+  public static final int RECENT_COMMANDS = 1 << 18;
+
+  private static final int DIGESTS_MAX = 64;
+  private static final int PINS_MAX = 3;
+
+  /**
+   * The outcome of a comparison.
+   *
+   * @param from the first index that both runs have a sum for; {@link Long#MAX_VALUE} if none
+   * @param difference null if none was found
+   */
+  record Comparison(long from, @Nullable Difference difference) {}
+
+  private final SumRing[] rings = {
+    new SumRing(0, RECENT_COMMANDS), new SumRing(8, 1 << 14), new SumRing(16, 1 << 12)
+  };
+
+  /** The sums at the latest snapshots, because that is where a replay starts. */
+  private final TreeMap<Long, Integer> pins = new TreeMap<>();
+
+  private final ArrayDeque<Digest> digests = new ArrayDeque<>();
+  private long origin;
+  private long slot;
+  private long epoch;
+  private ChainHash hash = ChainHash.ROOT;
+  private long index;
+  private int sum;
+
+  /** Creates the history of an empty log. */
+  public ResultHistory() {
+    pins.put(0L, 0);
+  }
+
+  /** Forgets everything, because the state was replaced by a snapshot that ends here. */
+  public synchronized void restart(Position snapshot) {
+    restartAt(snapshot.index());
+    slot = snapshot.slot();
+    epoch = snapshot.epoch();
+    hash = snapshot.hash();
+  }
+
+  private void restartAt(long newOrigin) {
+    for (SumRing ring : rings) {
+      ring.clear();
+    }
+    pins.clear();
+    digests.clear();
+    origin = newOrigin;
+    index = newOrigin;
+    pins.put(origin, sum);
+  }
+
+  /**
+   * Adds an applied entry.
+   *
+   * @param hashes one for each of its commands; may be longer
+   */
+  public synchronized void append(Entry entry, int[] hashes, Digest digest) {
+    if (entry.firstIndex() != index + 1) {
+      restartAt(entry.firstIndex() - 1); // a forced recovery made the indexes jump
+    }
+    for (int i = 0; i < entry.count(); i++) {
+      index++;
+      sum += hashes[i];
+      for (SumRing ring : rings) {
+        ring.offer(index, sum);
+      }
+    }
+    slot = entry.slot();
+    epoch = entry.epoch();
+    hash = entry.hash();
+    if (digest.exists()) {
+      if (digests.size() == DIGESTS_MAX) {
+        digests.removeFirst();
+      }
+      digests.addLast(digest);
+    }
+  }
+
+  /** Keeps the current sum, because a snapshot is being taken. */
+  public synchronized void pin() {
+    pins.put(index, sum);
+    if (pins.size() > PINS_MAX) {
+      pins.remove(pins.firstKey());
+    }
+  }
+
+  /** Returns the end of the last entry. */
+  public synchronized Position last() {
+    return new Position(
+        slot, epoch, hash, index, digests.isEmpty() ? Digest.NONE : digests.getLast());
+  }
+
+  /** Returns the index after which this process started to apply commands. */
+  synchronized long origin() {
+    return origin;
+  }
+
+  /** Returns the index of the oldest snapshot that is still pinned. */
+  synchronized long oldestPin() {
+    return pins.firstKey();
+  }
+
+  synchronized Digest digestAt(long wantedSlot) {
+    for (Digest digest : digests) {
+      if (digest.slot() == wantedSlot) {
+        return digest;
+      }
+    }
+    return Digest.NONE;
+  }
+
+  /**
+   * Returns about {@code count} samples of a range, ascending. They are at multiples of a power of
+   * two, which other replicas are likely to have too. The bounds are rounded down if necessary.
+   */
+  synchronized List<Sample> sample(long from, long to, int count) {
+    long first = Math.max(from, origin);
+    long last = Math.min(to, index);
+    if (first > last) {
+      return List.of();
+    }
+    TreeSet<Long> wanted = new TreeSet<>(pins.keySet());
+    wanted.removeIf(pin -> pin < first || pin > last);
+    wanted.add(floor(first));
+    wanted.add(floor(last));
+    long stride = 1;
+    while ((last - first) / stride > count) {
+      stride *= 2;
+    }
+    for (long at = (first / stride + 1) * stride; at < last; at += stride) {
+      wanted.add(at);
+    }
+    List<Sample> samples = new ArrayList<>();
+    for (long at : wanted) {
+      Integer known = sumAt(at);
+      if (known != null) {
+        samples.add(new Sample(at, known));
+      }
+    }
+    return samples;
+  }
+
+  /** Finds the first difference after an index, using the samples that this history has too. */
+  synchronized Comparison compare(List<Sample> theirs, long after) {
+    long from = Long.MAX_VALUE;
+    Sample previous = null;
+    int ownPrevious = 0;
+    for (Sample sample : theirs) {
+      Integer own = sumAt(sample.index());
+      if (own == null) {
+        continue;
+      }
+      from = Math.min(from, sample.index());
+      if (previous != null && sample.index() > after) {
+        int theirHash = sample.sum() - previous.sum();
+        if (theirHash != own - ownPrevious) {
+          return new Comparison(
+              from, new Difference(false, previous.index(), sample.index(), theirHash));
+        }
+      }
+      previous = sample;
+      ownPrevious = own;
+    }
+    return new Comparison(from, null);
+  }
+
+  private long floor(long at) {
+    for (SumRing ring : rings) {
+      if (!pins.containsKey(at) && ring.has(ring.align(at))) {
+        return ring.align(at);
+      }
+    }
+    return at;
+  }
+
+  private @Nullable Integer sumAt(long at) {
+    for (SumRing ring : rings) {
+      if (ring.has(at)) {
+        return ring.get(at);
+      }
+    }
+    return pins.get(at);
+  }
+}

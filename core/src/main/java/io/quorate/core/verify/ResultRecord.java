@@ -1,0 +1,98 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.ChainHash;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Samples of results that a majority has confirmed, kept for comparison with a later replay.
+ *
+ * <pre>
+ * offset  bytes
+ *      0      8  "results1"
+ *      8      4  CRC32C of the rest
+ *     12      4  version of the code
+ *     16     24  end: slot, epoch, index
+ *     40     20  digest: slot, index, value
+ *     60     16  chain hash of the end
+ *     76      4  number of samples
+ *     80         samples: index (8), sum (4)
+ * </pre>
+ *
+ * @param version of the code that computed the results
+ */
+public record ResultRecord(int version, Position end, List<Sample> samples) {
+  private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
+  private static final int CRC_AT = 8;
+  private static final int BODY_AT = 12;
+  private static final int HASH_AT = 60;
+  private static final int SAMPLES_AT = HASH_AT + ChainHash.BYTES;
+  private static final int SAMPLES_MAX = 512;
+
+  /** Samples the commands that a restart could replay, up to {@code end}. */
+  public static ResultRecord of(ResultHistory history, Position end, int version) {
+    return new ResultRecord(
+        version, end, history.sample(history.oldestPin(), end.index(), SAMPLES_MAX));
+  }
+
+  /** Returns the encoded record. */
+  public byte[] encode() {
+    byte[] bytes = new byte[SAMPLES_AT + Sample.sizeBytes(samples)];
+    ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    out.putLong(MAGIC).putInt(0).putInt(version);
+    out.putLong(end.slot()).putLong(end.epoch()).putLong(end.index());
+    out.putLong(end.digest().slot()).putLong(end.digest().index()).putInt(end.digest().value());
+    end.hash().write(bytes, HASH_AT);
+    out.position(SAMPLES_AT);
+    Sample.write(samples, out);
+    Bytes.putInt(bytes, CRC_AT, checksum(bytes));
+    return bytes;
+  }
+
+  /** Decodes a record; returns null if the bytes are damaged or have another format. */
+  public static @Nullable ResultRecord decode(byte[] bytes) {
+    if (bytes.length < SAMPLES_AT + Integer.BYTES
+        || Bytes.getLong(bytes, 0) != MAGIC
+        || Bytes.getInt(bytes, CRC_AT) != checksum(bytes)) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    in.position(BODY_AT);
+    int version = in.getInt();
+    long slot = in.getLong();
+    long epoch = in.getLong();
+    long index = in.getLong();
+    Digest digest = new Digest(in.getLong(), in.getLong(), in.getInt());
+    Position end = new Position(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
+    in.position(SAMPLES_AT);
+    return new ResultRecord(version, end, Sample.read(in));
+  }
+
+  /**
+   * Compares this record with a replay, as far as that has come.
+   *
+   * @return the first difference; null if there is none
+   */
+  public @Nullable Difference differenceFrom(ResultHistory replay, int replayVersion) {
+    Difference difference = replay.compare(samples, 0).difference();
+    if (difference != null || replayVersion != version) {
+      return difference;
+    }
+    Digest own = replay.digestAt(end.digest().slot());
+    return own.exists() && !own.equals(end.digest())
+        ? Difference.ofDigest(own, end.digest().value())
+        : null;
+  }
+
+  private static int checksum(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, BODY_AT, bytes.length - BODY_AT);
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.protocol.ProtocolMessage;
+import java.util.List;
+
+/** A message with which replicas compare results. The runtime handles it; no backend sees it. */
+public sealed interface VerifyMessage extends ProtocolMessage {
+
+  /**
+   * Asks for samples of a range of commands. The receiver answers once it has applied the slot.
+   *
+   * @param digestSlot the slot whose digest is wanted; 0 for none
+   */
+  record Request(long slot, long from, long to, long digestSlot) implements VerifyMessage {
+    @Override
+    public String name() {
+      return "VerifyRequest";
+    }
+  }
+
+  /**
+   * Answers a request with as much as the sender remembers.
+   *
+   * @param version of the sender's code
+   */
+  record Response(Request request, List<Sample> samples, int version, Digest digest)
+      implements VerifyMessage {
+    @Override
+    public String name() {
+      return "VerifyResponse";
+    }
+  }
+
+  @Override
+  default boolean mayOvertake() {
+    return true;
+  }
+}

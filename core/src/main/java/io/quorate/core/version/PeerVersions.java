@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.version;
+
+import io.quorate.api.NodeId;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions that this replica and its peers have announced. A peer's version counts only while
+ * it is connected, because a stopped peer may return with older code. Thread-safe.
+ */
+public final class PeerVersions {
+  private static final int UNKNOWN = 0;
+
+  private final TreeMap<NodeId, Integer> announced = new TreeMap<>();
+  private final TreeSet<NodeId> disconnected = new TreeSet<>();
+  private volatile boolean anyDisconnected;
+
+  /** Starts with this replica's own version. */
+  public PeerVersions(NodeId self, int version) {
+    announced.put(self, version);
+  }
+
+  /** Records the version in a peer's handshake; 0 if it announced none. */
+  public synchronized void connected(NodeId peer, int version) {
+    announced.put(peer, version);
+    heard(peer);
+  }
+
+  /** Records the end of a connection. */
+  public synchronized void disconnected(NodeId peer) {
+    disconnected.add(peer);
+    anyDisconnected = true;
+  }
+
+  /** Records a message, since the end of an old connection can be reported after a new one. */
+  public void heard(NodeId peer) {
+    if (anyDisconnected) {
+      synchronized (this) {
+        disconnected.remove(peer);
+        anyDisconnected = !disconnected.isEmpty();
+      }
+    }
+  }
+
+  /** Returns the highest version that all voters support; 0 if one of them is unknown. */
+  public synchronized int supportedByAll(List<NodeId> voters) {
+    return voters.stream().mapToInt(this::of).min().orElse(UNKNOWN);
+  }
+
+  /** Returns the highest version that any voter supports. */
+  public synchronized int supportedByAny(List<NodeId> voters) {
+    return voters.stream().mapToInt(this::of).max().orElse(UNKNOWN);
+  }
+
+  /**
+   * Explains why a version must not be activated; returns null if it may be.
+   *
+   * @param ignoreUnknown whether voters of unknown version are assumed to support it
+   */
+  public synchronized @Nullable String obstacle(
+      List<NodeId> voters, int version, boolean ignoreUnknown) {
+    for (NodeId voter : voters) {
+      if (of(voter) != UNKNOWN && of(voter) < version) {
+        return voter + " supports only version " + of(voter) + ". Deploy the new code there";
+      }
+    }
+    for (NodeId voter : voters) {
+      if (of(voter) == UNKNOWN && !ignoreUnknown) {
+        return voter
+            + " is not connected, or runs an earlier release of Quorate. Start it with the new"
+            + " code, or run quorate admin upgrade --force";
+      }
+    }
+    return null;
+  }
+
+  private int of(NodeId node) {
+    return disconnected.contains(node) ? UNKNOWN : announced.getOrDefault(node, UNKNOWN);
+  }
+}

@@ -1,0 +1,58 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.version;
+
+import io.quorate.core.log.Bytes;
+
+/**
+ * An operator's request to activate a version of the state machine.
+ *
+ * @param version 0 for the highest version that any voter supports
+ * @param force whether to ignore voters whose version is unknown
+ * @param dryRun whether to check the request without activating anything
+ */
+public record UpgradeRequest(int version, boolean force, boolean dryRun) {
+  private static final int BYTES = Integer.BYTES + 2;
+
+  /** The active version before and after a request; they are equal if there was nothing to do. */
+  public record Result(int from, int to) {
+    /** Returns the encoded result. */
+    public byte[] encode() {
+      byte[] bytes = new byte[2 * Integer.BYTES];
+      Bytes.putInt(bytes, 0, from);
+      Bytes.putInt(bytes, Integer.BYTES, to);
+      return bytes;
+    }
+
+    /** Decodes the leader's answer. */
+    public static Result decode(byte[] bytes) {
+      return new Result(Bytes.getInt(bytes, 0), Bytes.getInt(bytes, Integer.BYTES));
+    }
+  }
+
+  /** Rejects a negative version. */
+  public UpgradeRequest {
+    if (version < 0) {
+      throw new IllegalArgumentException("the version must be positive, was " + version);
+    }
+  }
+
+  /** Returns the encoded request. */
+  public byte[] encode() {
+    byte[] bytes = new byte[BYTES];
+    Bytes.putInt(bytes, 0, version);
+    bytes[Integer.BYTES] = (byte) (force ? 1 : 0);
+    bytes[Integer.BYTES + 1] = (byte) (dryRun ? 1 : 0);
+    return bytes;
+  }
+
+  /** Decodes a request; throws {@link IllegalArgumentException} if it is malformed. */
+  public static UpgradeRequest decode(byte[] bytes) {
+    if (bytes.length != BYTES) {
+      throw new IllegalArgumentException(
+          "an upgrade request has " + bytes.length + " bytes, not " + BYTES);
+    }
+    return new UpgradeRequest(
+        Bytes.getInt(bytes, 0), bytes[Integer.BYTES] == 1, bytes[Integer.BYTES + 1] == 1);
+  }
+}
