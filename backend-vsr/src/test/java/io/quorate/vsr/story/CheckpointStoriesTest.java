@@ -147,18 +147,20 @@ public final class CheckpointStoriesTest {
     return world;
   }
 
-  @Test // the digest of the state at a checkpoint goes through the log
+  @Test
   public void aReplicaWhoseStateDivergedIsCaughtAtTheNextCheckpoint() {
     assertThat(run(NodeId.of("none")).failure()).isNull();
     World world = run(NodeId.of("n1")); // primary of the first view is n2
     assertThat(world.failure())
-        .contains("n1")
-        .contains("the state of this replica differs from the leader's");
+        .startsWith("n1 halted")
+        .contains("the state digest after command 23 differs from that on n2 and n3");
   }
 
-  @Test // the primary itself: everybody else stops, nobody serves what may be wrong
+  @Test
   public void aPrimaryWhoseStateDivergedIsNotFollowed() {
     World world = run(NodeId.of("n2"));
-    assertThat(world.failure()).contains("the state of this replica differs from the leader's");
+    assertThat(world.failure())
+        .startsWith("n2 halted")
+        .contains("the state digest after command 23 differs from that on n1 and n3");
   }
 }

@@ -164,7 +164,7 @@ public final class Replica implements AutoCloseable {
     private @Nullable String afterHandshake(
         NodeId from, Greeting theirs, @Nullable String refused) {
       standAsideIfAsked();
-      if (refused == null) {
+      if (refused == null && !from.equals(parts.seat().self())) {
         versions.peers().connected(from, theirs.stateMachine().version());
         verifier.connected(from, theirs.stateMachine().verifiesResults());
         if (versions.canUpgrade()) {

@@ -168,10 +168,13 @@ class ApplierTest {
   }
 
   @Test
-  void anErrorPassesThroughAndNothingWorksAfterwards() {
+  void anErrorNamesTheCommandAndNothingWorksAfterwards() {
     log.plain("a").plain("error");
     Entry fatal = log.seal();
-    assertThatThrownBy(() -> applier.apply(fatal, null)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> applier.apply(fatal, null))
+        .isInstanceOf(CannotApply.class)
+        .hasMessageStartingWith("command 2 (no session, 5 bytes) crashed the state machine")
+        .hasCauseInstanceOf(AssertionError.class);
     assertThatThrownBy(() -> applier.apply(fatal, null)).isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(applier::capture).isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(() -> applier.query(new byte[0], NOW))

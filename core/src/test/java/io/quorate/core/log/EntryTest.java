@@ -37,7 +37,11 @@ class EntryTest {
     byte[] payload = "debit".getBytes(StandardCharsets.UTF_8);
     slab.append(CommandKind.SESSION, 7, 3, 2, payload, 0, payload.length);
     slab.append(CommandKind.PLAIN, 0, 0, 0, payload, 0, 0);
-    return Entry.seal(slab.frame(), EntryKind.COMMANDS, 12, 5, 100, slab.count(), TIME, parent());
+    byte[] frame = slab.frame();
+    // The first release left the "validated" byte of each record zero.
+    frame[Entry.HEADER_BYTES + 1] = 0;
+    frame[Entry.HEADER_BYTES + Slab.RECORD_HEADER_BYTES + payload.length + 1] = 0;
+    return Entry.seal(frame, EntryKind.COMMANDS, 12, 5, 100, slab.count(), TIME, parent());
   }
 
   @Test
