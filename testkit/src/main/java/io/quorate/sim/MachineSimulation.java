@@ -6,15 +6,18 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.machine.Draw;
+import io.quorate.sim.machine.FailedCommands;
 import io.quorate.sim.machine.Finding;
 import io.quorate.sim.machine.MachineWork;
 import io.quorate.sim.machine.Setup;
+import io.quorate.sim.machine.Upgrade;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,10 +95,33 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   /**
    * The same, examining the state machine after every run: each command is applied again on copies
    * that went through a snapshot, and must come to the same. Finds mistakes that the run itself
-   * survived by luck.
+   * survived by luck. It also changes the JVM's default locale for the length of one short replay.
    */
   public MachineSimulation<M, C, Q> audit() {
     return with(setup.audited());
+  }
+
+  /**
+   * Returns a simulation that deploys new code during each run: to all replicas but one, back
+   * again, and then to all. The run fails if the two versions cannot work in one group. The group's
+   * members do not change in these runs.
+   *
+   * <p>Invariants are also checked on the new code if it has the type that they take.
+   *
+   * @param newCode creates an empty state machine with the same name and a higher version
+   */
+  public MachineSimulation<M, C, Q> upgradeTo(Supplier<? extends StateMachine> newCode) {
+    return with(setup.withUpgrade(new Upgrade(setup.kind(), newCode, null)));
+  }
+
+  /**
+   * Like {@link #upgradeTo(Supplier)}, with clients that also submit new commands from the first
+   * restart on.
+   *
+   * @param newCommands generates byte arrays, or commands of the new code if that is typed
+   */
+  public MachineSimulation<M, C, Q> upgradeTo(Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
+    return with(setup.withUpgrade(new Upgrade(setup.kind(), newCode, newCommands)));
   }
 
   /** The same with another virtual time under faults, for each seed. */
@@ -133,14 +159,29 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     if (setup.commands() == null) {
       throw new IllegalStateException("say what clients submit: clients(3, (random, client) -> …)");
     }
+    Upgrade upgrade = setup.upgrade();
+    String problem = upgrade == null ? null : upgrade.problem();
+    if (problem != null) {
+      return problem;
+    }
+    FailedCommands failed = new FailedCommands();
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
       Stage<M, C, Q> stage = new Stage<>(simulation.seed(seed), setup);
-      SimResult result = stage.run(roomy(stage.simulation.plan()));
+      SimResult result = stage.run(roomy(withFixedMembers(stage.simulation.plan())));
       if (!result.passed()) {
         return report(stage, result);
       }
+      if (stage.last != null) {
+        stage.last.addTo(failed);
+      }
     }
-    return null;
+    return failed.problem();
+  }
+
+  /** The replica that keeps the old code must remain a voter, or a rollback would be too late. */
+  private SimPlan withFixedMembers(SimPlan plan) {
+    return setup.upgrade() == null ? plan
+        : plan.withFaults(plan.faults().stream().filter(fault -> !fault.kind().family().equals("members")).toList());
   }
 
   /** Commands of anybody's may be larger than those that the limits of a seed are drawn for. */
@@ -159,9 +200,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     private @Nullable MachineWork<M, C, Q> last;
 
     Stage(Simulation simulation, Setup<M, C, Q> setup) {
+      long timeNanos = simulation.plan().timeNanos();
       this.simulation =
           simulation.works((world, options) -> {
-            MachineWork<M, C, Q> work = new MachineWork<>(world, options, setup);
+            MachineWork<M, C, Q> work = new MachineWork<>(world, options, setup, timeNanos);
             last = work;
             return work;
           });

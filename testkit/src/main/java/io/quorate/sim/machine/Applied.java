@@ -6,11 +6,13 @@ import io.quorate.api.statemachine.StateMachine;
 import java.util.List;
 
 /**
- * A command as a replica applied it.
+ * A command, or the activation of a version, as a replica applied it.
  *
  * @param index ordinal in the log
  * @param epoch of the entry that carries it
  * @param timeNanos consensus time
+ * @param version the active version
+ * @param fromVersion the previous version if this is a call of {@code upgrade}; otherwise 0
  * @param command its bytes
  * @param outcome what it came to
  * @param cancelled what its calls of {@code cancel} were answered
@@ -19,12 +21,19 @@ record Applied(
     long index,
     long epoch,
     long timeNanos,
+    int version,
+    int fromVersion,
     byte[] command,
     CommandOutcome outcome,
     List<Boolean> cancelled) {
 
+  boolean isUpgrade() {
+    return fromVersion > 0;
+  }
+
   /** Applies it once more. */
   CommandOutcome again(StateMachine machine) {
-    return ReplayContext.again(this).apply(machine, command.clone());
+    ReplayContext context = ReplayContext.again(this);
+    return isUpgrade() ? context.upgrade(machine, fromVersion) : context.apply(machine, command.clone());
   }
 }

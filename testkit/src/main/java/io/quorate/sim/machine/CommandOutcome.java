@@ -4,6 +4,7 @@ package io.quorate.sim.machine;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param result null if it threw
  * @param thrown the exception as text; null if there was none
  * @param requests timers, effects and events that it asked for
+ * @param comparesText whether two exceptions differ if their texts do
  */
-record CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests) {
+record CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests, boolean comparesText) {
+
+  CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests) {
+    this(result, thrown, requests, true);
+  }
+
+  /** Returns a copy for which all exceptions are equal, since new code may reword them. */
+  CommandOutcome ignoringText() {
+    return new CommandOutcome(result, thrown, requests, false);
+  }
 
   /** In what it differs from another one; null if it does not. */
   @Nullable String difference(CommandOutcome other) {
-    if (!String.valueOf(thrown).equals(String.valueOf(other.thrown))) {
+    boolean sameException = comparesText && other.comparesText
+        ? Objects.equals(thrown, other.thrown) : (thrown == null) == (other.thrown == null);
+    if (!sameException) {
       return "exception";
     }
     if (!Arrays.equals(result, other.result)) {

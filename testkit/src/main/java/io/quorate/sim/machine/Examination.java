@@ -82,7 +82,7 @@ final class Examination {
     byte[] end = end();
     Reached last = null;
     for (Applied applied : log.commands()) {
-      SnapshotSource captured = model.capture();
+      SnapshotSource captured = States.capture(model);
       StateMachine copy = restored(kind.get(), before);
       Finding finding = compareStates(before, States.of(copy), Cause.SNAPSHOT, applied);
       if (finding == null) {

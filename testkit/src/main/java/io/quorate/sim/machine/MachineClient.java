@@ -10,6 +10,7 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.SimRandom;
@@ -29,6 +30,7 @@ final class MachineClient<C, Q> {
   private final MachineLog log;
   private final WorkloadOptions options;
   private final Setup<?, C, Q> setup;
+  private final @Nullable Rollout rollout;
   private final SimRandom random;
   private final SimRandom drawn;
   private @Nullable Session session;
@@ -46,13 +48,15 @@ final class MachineClient<C, Q> {
       ReplicatedLog replicated,
       MachineLog log,
       WorkloadOptions options,
-      Setup<?, C, Q> setup) {
+      Setup<?, C, Q> setup,
+      @Nullable Rollout rollout) {
     this.world = world;
     this.number = number;
     this.replicated = replicated;
     this.log = log;
     this.options = options;
     this.setup = setup;
+    this.rollout = rollout;
     this.random = world.random("workload/c" + number);
     this.drawn = world.random("commands/c" + number);
   }
@@ -128,9 +132,14 @@ final class MachineClient<C, Q> {
     }
   }
 
+  private byte[] nextCommand() {
+    byte[] newCommand = rollout == null ? null : rollout.newCommand(drawn, number);
+    return newCommand != null ? newCommand
+        : setup.encode().apply(Objects.requireNonNull(setup.commands()).draw(drawn, number));
+  }
+
   private void submit(Session open) {
-    C command = Objects.requireNonNull(setup.commands()).draw(drawn, number);
-    byte[] bytes = setup.encode().apply(command);
+    byte[] bytes = nextCommand();
     long floor = log.knownIndex();
     called++;
     inFlight++;
@@ -170,6 +179,9 @@ final class MachineClient<C, Q> {
     if (cause instanceof CommandFailed) { // an exception is a result, too
       completed++;
       proved |= proving;
+    } else if (cause instanceof ReadRefused) {
+      log.onRejected(command, String.valueOf(cause.getMessage()));
+      proved |= proving && !log.hasCommands(); // the final check reports that all were rejected
     } else if (cause instanceof CommandTooLarge) {
       world.fail("a command of " + command.length + " bytes is too large: " + cause.getMessage());
     } else if (cause instanceof SessionExpired && open.equals(session)) {

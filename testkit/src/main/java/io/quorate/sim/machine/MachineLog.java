@@ -19,6 +19,7 @@ final class MachineLog {
   private final TreeMap<Long, Applied> commands = new TreeMap<>();
   private final TreeMap<Long, Integer> states = new TreeMap<>();
   private final List<Question> questions = new ArrayList<>();
+  private @Nullable String rejection;
   private long knownIndex;
   private long failedIndex = Long.MAX_VALUE;
 
@@ -80,6 +81,32 @@ final class MachineLog {
     return commands.values();
   }
 
+  /** Returns true if any command other than the activation of a version was applied. */
+  boolean hasCommands() {
+    return commands.values().stream().anyMatch(applied -> !applied.isUpgrade());
+  }
+
+  /** Returns the version that is active at the end of the log. */
+  int activeVersion() {
+    return commands.isEmpty() ? 1 : commands.lastEntry().getValue().version();
+  }
+
+  /** Records that the leader refused to log a command. */
+  void onRejected(byte[] command, String reason) {
+    if (rejection == null) {
+      rejection = words.command().apply(command) + ": " + reason;
+    }
+  }
+
+  /** Returns the first rejected command and the reason; null if there was none. */
+  @Nullable String rejection() {
+    return rejection;
+  }
+
+  Words words() {
+    return words;
+  }
+
   /** Last command that any client knew to be applied. */
   long knownIndex() {
     return knownIndex;
@@ -105,6 +132,9 @@ final class MachineLog {
 
   /** A command as people read it. */
   String text(Applied applied) {
-    return "command " + applied.index() + ", " + words.command().apply(applied.command());
+    String what = applied.isUpgrade()
+        ? "the upgrade from version " + applied.fromVersion() + " to " + applied.version()
+        : words.command().apply(applied.command());
+    return "command " + applied.index() + ", " + what;
   }
 }

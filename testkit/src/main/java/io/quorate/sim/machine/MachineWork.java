@@ -26,19 +26,26 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
   private final Setup<M, C, Q> setup;
   private final MachineLog log;
   private final List<MachineClient<C, Q>> clients = new ArrayList<>();
+  private final @Nullable Rollout rollout;
   private @Nullable Finding finding;
 
-  /** Work to be connected to a cluster in this world. */
-  public MachineWork(World world, WorkloadOptions options, Setup<M, C, Q> setup) {
+  /**
+   * Creates the work, to be connected to a cluster in this world.
+   *
+   * @param timeNanos the time under faults, over which an upgrade is spread
+   */
+  public MachineWork(World world, WorkloadOptions options, Setup<M, C, Q> setup, long timeNanos) {
     this.world = world;
     this.options = options;
     this.setup = setup;
     this.log = new MachineLog(world, setup.words());
+    Upgrade upgrade = setup.upgrade();
+    this.rollout = upgrade == null ? null : new Rollout(world, upgrade, log, timeNanos);
   }
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    return new WatchedMachine<>(node, setup, world, log);
+    return new WatchedMachine<>(node, setup, world, log, rollout != null && rollout.hasNewCode(node));
   }
 
   @Override
@@ -48,7 +55,10 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
     }
     for (int i = 1; i <= options.clients(); i++) {
       clients.add(
-          new MachineClient<>(world, i, to.client("c" + i, options.client()), log, options, setup));
+          new MachineClient<>(world, i, to.client("c" + i, options.client()), log, options, setup, rollout));
+    }
+    if (rollout != null) {
+      rollout.start(to);
     }
   }
 
@@ -59,12 +69,21 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
 
   @Override
   public void stop() {
-    clients.forEach(MachineClient::stop);
+    afterRollout(() -> clients.forEach(MachineClient::stop));
   }
 
   @Override
   public void prove() {
-    clients.forEach(MachineClient::prove);
+    afterRollout(() -> clients.forEach(MachineClient::prove));
+  }
+
+  /** Faults can delay an upgrade, and the clients must go on until they have used it. */
+  private void afterRollout(Runnable action) {
+    if (rollout == null) {
+      action.run();
+    } else {
+      rollout.finishThen(action);
+    }
   }
 
   @Override
@@ -99,23 +118,52 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
 
   @Override
   public void checkAll() {
-    String wrong = Examination.compare(setup.kind(), log);
-    if (wrong != null) {
-      world.fail(wrong);
-    } else if (setup.audit()) {
-      finding = Examination.of(setup.kind(), log);
-      if (finding != null) {
-        world.fail("the state machine is not fit for replicas: " + finding.cause().text());
+    if (!log.hasCommands() && log.rejection() != null) {
+      world.fail("the leader rejected every command; check the clients' commands and"
+          + " requiredVersion(). The first was " + log.rejection());
+      return;
+    }
+    finding = checkDeployment(setup.audit());
+    if (finding == null) {
+      String wrong = Examination.compare(setup.latest(), log);
+      if (wrong != null) {
+        world.fail(wrong);
+      } else if (setup.audit()) {
+        finding = Examination.of(setup.latest(), log);
       }
     }
+    if (finding != null) {
+      world.fail("the state machine is not fit for replicas: " + finding.cause().text());
+    }
+  }
+
+  /** Looks for differences between servers and between versions, which a run may not show. */
+  private @Nullable Finding checkDeployment(boolean withLocale) {
+    Finding found = DefaultsCheck.timeZone(setup.latest(), log);
+    if (found == null && withLocale) {
+      found = DefaultsCheck.locale(setup.latest(), log);
+    }
+    return found == null && rollout != null ? rollout.check() : found;
   }
 
   /** What is wrong with the state machine, as far as its commands show; null if nothing is. */
   public @Nullable Finding examine() {
-    if (finding == null) {
-      finding = Examination.of(setup.kind(), log);
+    try {
+      if (finding == null) {
+        finding = checkDeployment(setup.audit());
+      }
+      if (finding == null) {
+        finding = Examination.of(setup.latest(), log);
+      }
+      return finding;
+    } catch (RuntimeException e) { // from the user's code; it must not hide the run's own failure
+      return null;
     }
-    return finding;
+  }
+
+  /** Adds the outcomes of this run's commands to those of earlier seeds. */
+  public void addTo(FailedCommands failed) {
+    log.commands().forEach(applied -> failed.add(applied, log));
   }
 
   /** The last commands and what came of them, a line each. */

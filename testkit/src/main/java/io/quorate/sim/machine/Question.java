@@ -9,5 +9,6 @@ import io.quorate.api.statemachine.QueryContext;
  *
  * @param index last command that the state included
  * @param timeNanos consensus time, as that replica told it
+ * @param version the active version
  */
-record Question(long index, long timeNanos, byte[] query, byte[] answer) implements QueryContext {}
+record Question(long index, long timeNanos, int version, byte[] query, byte[] answer) implements QueryContext {}

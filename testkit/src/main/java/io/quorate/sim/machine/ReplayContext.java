@@ -23,6 +23,7 @@ final class ReplayContext implements ApplyContext {
   private final long index;
   private final long epoch;
   private final long timeNanos;
+  private final int version;
   private final List<Boolean> cancelled;
   private final List<String> requests = new ArrayList<>();
   private @Nullable RandomGenerator random;
@@ -33,30 +34,42 @@ final class ReplayContext implements ApplyContext {
       long index,
       long epoch,
       long timeNanos,
+      int version,
       List<Boolean> cancelled) {
     this.replica = replica;
     this.index = index;
     this.epoch = epoch;
     this.timeNanos = timeNanos;
+    this.version = version;
     this.cancelled = cancelled;
   }
 
   /** For a command that a replica applies. */
   static ReplayContext of(ApplyContext replica) {
     return new ReplayContext(
-        replica, replica.index(), replica.epoch(), replica.timeNanos(), new ArrayList<>());
+        replica, replica.index(), replica.epoch(), replica.timeNanos(), replica.version(), new ArrayList<>());
   }
 
   /** For a command that was applied. */
   static ReplayContext again(Applied applied) {
     return new ReplayContext(
-        null, applied.index(), applied.epoch(), applied.timeNanos(), applied.cancelled());
+        null, applied.index(), applied.epoch(), applied.timeNanos(), applied.version(), applied.cancelled());
   }
 
   /** Applies a command in this context. */
   CommandOutcome apply(StateMachine machine, byte[] command) {
     try {
       return outcome(machine.apply(command, this), null);
+    } catch (RuntimeException e) {
+      return outcome(null, e);
+    }
+  }
+
+  /** Migrates the state to the version of this context. */
+  CommandOutcome upgrade(StateMachine machine, int fromVersion) {
+    try {
+      machine.upgrade(fromVersion, this);
+      return outcome(new byte[0], null);
     } catch (RuntimeException e) {
       return outcome(null, e);
     }
@@ -86,6 +99,11 @@ final class ReplayContext implements ApplyContext {
   @Override
   public long timeNanos() {
     return timeNanos;
+  }
+
+  @Override
+  public int version() {
+    return version;
   }
 
   @Override

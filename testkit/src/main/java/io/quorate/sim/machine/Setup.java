@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param invariants what must hold after every command on every replica, by name
  * @param receivers who does what effects ask for, by their type; the answer may be null
  * @param audit whether to examine every run, and not only those that failed
+ * @param upgrade the new code to deploy during each run; null for none
  */
 public record Setup<M extends StateMachine, C, Q>(
     Supplier<? extends M> kind,
@@ -35,7 +36,8 @@ public record Setup<M extends StateMachine, C, Q>(
     Words words,
     Map<String, Predicate<? super M>> invariants,
     SortedMap<String, Function<byte[], byte @Nullable []>> receivers,
-    boolean audit) {
+    boolean audit,
+    @Nullable Upgrade upgrade) {
 
   /** A state machine of which nothing is known but how to make it. */
   public Setup(
@@ -43,14 +45,14 @@ public record Setup<M extends StateMachine, C, Q>(
       Function<C, byte[]> encode,
       Function<Q, byte[]> encodeQuery,
       Words words) {
-    this(kind, 0, null, null, encode, encodeQuery, words, Map.of(), new TreeMap<>(), false);
+    this(kind, 0, null, null, encode, encodeQuery, words, Map.of(), new TreeMap<>(), false, null);
   }
 
   /** The same with other clients. */
   public Setup<M, C, Q> with(
       int number, @Nullable Draw<? extends C> submitted, @Nullable Draw<? extends Q> asked) {
     return new Setup<>(
-        kind, number, submitted, asked, encode, encodeQuery, words, invariants, receivers, audit);
+        kind, number, submitted, asked, encode, encodeQuery, words, invariants, receivers, audit, upgrade);
   }
 
   /** The same with other invariants. */
@@ -74,12 +76,22 @@ public record Setup<M extends StateMachine, C, Q>(
     return with(words, invariants, receivers, true);
   }
 
+  /** Returns a copy that deploys new code during each run. */
+  public Setup<M, C, Q> withUpgrade(Upgrade next) {
+    return new Setup<>(kind, clients, commands, queries, encode, encodeQuery, next.extend(words), invariants, receivers, audit, next);
+  }
+
+  /** Returns the factory of the newest code, which can apply the whole log. */
+  Supplier<? extends StateMachine> latest() {
+    return upgrade == null ? kind : upgrade.newCode();
+  }
+
   private Setup<M, C, Q> with(
       Words said,
       Map<String, Predicate<? super M>> rules,
       SortedMap<String, Function<byte[], byte @Nullable []>> outside,
       boolean always) {
     return new Setup<>(
-        kind, clients, commands, queries, encode, encodeQuery, said, rules, outside, always);
+        kind, clients, commands, queries, encode, encodeQuery, said, rules, outside, always, upgrade);
   }
 }

@@ -6,16 +6,37 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 
-/** States of state machines, as the bytes of their snapshots. */
+/** States of state machines, as the version of the snapshot format and the snapshot's bytes. */
 final class States {
   private States() {}
 
   /** The present one. */
   static byte[] of(StateMachine machine) {
-    return written(machine.capture());
+    return written(capture(machine));
+  }
+
+  /** Captures the present state, to be passed to {@link #written} later. */
+  static SnapshotSource capture(StateMachine machine) {
+    int version = machine.snapshotVersion();
+    SnapshotSource source = machine.capture();
+    return new SnapshotSource() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        new DataOutputStream(out).writeInt(version);
+        source.writeTo(out);
+      }
+
+      @Override
+      public void close() {
+        source.close();
+      }
+    };
   }
 
   /** What a captured state is when it is written. */
@@ -32,7 +53,8 @@ final class States {
   /** Puts a state in place of the present one. */
   static void restore(StateMachine machine, byte[] state) {
     try {
-      machine.restore(new ByteArrayInputStream(state), machine.version());
+      DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
+      machine.restore(in, in.readInt());
     } catch (IOException e) {
       throw new IllegalStateException("the state cannot be restored: " + e, e);
     }

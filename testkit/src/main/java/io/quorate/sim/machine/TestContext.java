@@ -39,12 +39,33 @@ public final class TestContext implements ApplyContext {
   private final List<byte[]> events = new ArrayList<>();
   private Instant time = Instant.parse("2026-01-01T00:00:00Z");
   private long index = 1;
+  private int version = 1;
   private @Nullable RandomGenerator random;
 
   /** Applies the next command of the log. */
   public byte[] apply(StateMachine machine, byte[] command) {
     next();
     return machine.apply(command, this);
+  }
+
+  /** Sets the active version, which is 1 at first, without migrating a state machine. */
+  public TestContext version(int active) {
+    if (active < 1) {
+      throw new IllegalArgumentException("a version must be at least 1, not " + active);
+    }
+    version = active;
+    return this;
+  }
+
+  /**
+   * Activates the state machine's {@link StateMachine#version() version} and calls its {@link
+   * StateMachine#upgrade upgrade} method, as a group does. Does nothing if it is active already.
+   */
+  public void upgrade(StateMachine machine) {
+    int fromVersion = version;
+    if (machine.version() > fromVersion) {
+      machine.upgrade(fromVersion, next().version(machine.version()));
+    }
   }
 
   /** Goes on to the next command, for tests that call the state machine themselves. */
@@ -94,6 +115,11 @@ public final class TestContext implements ApplyContext {
   @Override
   public long index() {
     return index;
+  }
+
+  @Override
+  public int version() {
+    return version;
   }
 
   @Override

@@ -23,15 +23,17 @@ import org.jspecify.annotations.Nullable;
  * index that they belong to.
  */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
-  private final M machine;
+  private final StateMachine machine;
+  private final boolean isNewCode;
   private final NodeId node;
   private final Setup<M, ?, ?> setup;
   private final World world;
   private final MachineLog log;
   private long index;
 
-  WatchedMachine(NodeId node, Setup<M, ?, ?> setup, World world, MachineLog log) {
-    this.machine = setup.kind().get();
+  WatchedMachine(NodeId node, Setup<M, ?, ?> setup, World world, MachineLog log, boolean isNewCode) {
+    this.machine = (isNewCode ? setup.latest() : setup.kind()).get();
+    this.isNewCode = isNewCode;
     this.node = node;
     this.setup = setup;
     this.world = world;
@@ -53,8 +55,9 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     ByteBuffer in = ByteBuffer.wrap(answered);
     long index = in.getLong();
     long timeNanos = in.getLong();
+    int version = in.getInt();
     return new Question(
-        index, timeNanos, query, Arrays.copyOfRange(answered, in.position(), answered.length));
+        index, timeNanos, version, query, Arrays.copyOfRange(answered, in.position(), answered.length));
   }
 
   @Override
@@ -68,6 +71,26 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   }
 
   @Override
+  public int snapshotVersion() {
+    return machine.snapshotVersion();
+  }
+
+  @Override
+  public int requiredVersion(byte[] command) {
+    return machine.requiredVersion(command);
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    ReplayContext noted = ReplayContext.of(context);
+    CommandOutcome outcome = noted.upgrade(machine, fromVersion);
+    Applied applied = record(noted, fromVersion, new byte[0], outcome);
+    if (outcome.thrown() != null) {
+      log.fail(applied, "upgrade() threw " + outcome.thrown() + " at ");
+    }
+  }
+
+  @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     byte[] kept = command.clone();
     ReplayContext noted = ReplayContext.of(context);
@@ -78,12 +101,8 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     } catch (RuntimeException e) {
       thrown = e;
     }
-    index = context.index();
     CommandOutcome outcome = noted.outcome(result == null ? null : result.clone(), thrown);
-    Applied applied =
-        new Applied(index, context.epoch(), context.timeNanos(), kept, outcome, noted.cancelled());
-    log.onApplied(node, applied, setup.audit() ? stateHash() : null);
-    checkInvariants(applied);
+    Applied applied = record(noted, 0, kept, outcome);
     if (thrown != null) {
       throw thrown;
     }
@@ -92,6 +111,18 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
       return new byte[0];
     }
     return result;
+  }
+
+  private Applied record(ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
+    index = context.index();
+    // While both versions can run, their exception texts and snapshot bytes may differ.
+    Upgrade upgrade = setup.upgrade();
+    boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
+    Applied applied = new Applied(index, context.epoch(), context.timeNanos(), context.version(), fromVersion,
+        command, mixed ? outcome.ignoringText() : outcome, context.cancelled());
+    log.onApplied(node, applied, setup.audit() && !mixed ? stateHash() : null);
+    checkInvariants(applied);
+    return applied;
   }
 
   private void checkInvariants(@Nullable Applied applied) {
@@ -109,8 +140,16 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
         });
   }
 
+  @SuppressWarnings("unchecked") // M is erased, so only the invariant's own cast can test the type
   private boolean holds(Predicate<? super M> invariant) {
-    return invariant.test(machine);
+    try {
+      return invariant.test((M) machine);
+    } catch (ClassCastException e) {
+      if (isNewCode) {
+        return true; // the invariant is written for the class of the old code
+      }
+      throw e;
+    }
   }
 
   @Override
@@ -121,9 +160,10 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   @Override
   public byte[] query(byte[] query, QueryContext context) {
     byte[] answer = machine.query(query, context);
-    return ByteBuffer.allocate(2 * Long.BYTES + answer.length)
+    return ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + answer.length)
         .putLong(context.index())
         .putLong(context.timeNanos())
+        .putInt(context.version())
         .put(answer)
         .array();
   }

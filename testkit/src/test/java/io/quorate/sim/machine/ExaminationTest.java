@@ -139,7 +139,7 @@ final class ExaminationTest {
     CommandOutcome outcome =
         new CommandOutcome(new TestContext().apply(kind.get(), command), null, List.of());
     MachineLog log = new MachineLog(new World(1, 1, new TraceLog(false)), Words.BYTES);
-    log.onApplied(NodeId.of("n1"), new Applied(1, 1, 0, command, outcome, List.of()), null);
+    log.onApplied(NodeId.of("n1"), new Applied(1, 1, 0, 1, 0, command, outcome, List.of()), null);
     return log;
   }
 }

@@ -1,0 +1,149 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.it.testkit.Tills.NewCommand;
+import io.quorate.it.testkit.Tills.OldCommand;
+import io.quorate.it.testkit.Tills.Total;
+import io.quorate.it.testkit.Tills.V1;
+import io.quorate.it.testkit.Tills.V2;
+import io.quorate.sim.Backends;
+import io.quorate.sim.MachineSimulation;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.machine.Cause;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The test kit passes a correct upgrade, and names each mistake in a wrong one. */
+@Tag("full")
+final class UpgradeRehearsalTest {
+  private static MachineSimulation<V1, OldCommand, String> upgrade(String backend, Supplier<V1> from, Supplier<V2> to) {
+    return Simulation.of(Backends.simulated(backend)).typed(from)
+        .clients(2, (random, client) -> new OldCommand.Pay(random.nextInt(20)))
+        .queries((random, client) -> "total")
+        .invariant("the total is not negative", till -> till.total >= 0)
+        .upgradeTo(to, (random, client) -> new NewCommand.Refund(random.nextInt(5)))
+        .time(Duration.ofSeconds(3));
+  }
+
+  private static String report(Supplier<V2> to) {
+    return String.valueOf(upgrade("raft", V1::new, to).faults("none").run());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void aCorrectUpgradePasses(String backend) {
+    AtomicInteger refunds = new AtomicInteger();
+    class Counting extends V2 {
+      @Override
+      public Total applyTyped(NewCommand command, ApplyContext context) {
+        refunds.addAndGet(command instanceof NewCommand.Refund ? 1 : 0);
+        return super.applyTyped(command, context);
+      }
+    }
+    upgrade(backend, V1::new, Counting::new).audit().seeds(1, Long.getLong("quorate.kit.seeds", 4)).assertPasses();
+    assertThat(refunds).hasPositiveValue();
+  }
+
+  @Test
+  void replicasAreRolledBackBeforeTheyAreUpgraded() {
+    List<String> starts = new ArrayList<>();
+    Supplier<V1> from = () -> {
+      starts.add("1");
+      return new V1();
+    };
+    Supplier<V2> to = () -> {
+      starts.add("2");
+      return new V2();
+    };
+    Simulation.of(Backends.RAFT).nodes(3).typed(from)
+        .clients(1, (random, client) -> new OldCommand.Pay(1))
+        .upgradeTo(to).faults("none").time(Duration.ofSeconds(3)).assertPasses();
+    assertThat(String.join("", starts)).contains("111" + "22" + "11" + "222");
+  }
+
+  @Test
+  void anUndeclaredCommandIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public int requiredVersionTyped(NewCommand command) { return 1; }
+    }
+    assertThat(report(Wrong::new)).contains(Cause.NEW_COMMAND.text(), "Refund[cents=");
+  }
+
+  @Test
+  void aRuleThatIgnoresTheVersionIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      long fee(ApplyContext context) { return 1; }
+    }
+    assertThat(report(Wrong::new)).contains(Cause.CHANGED_RULE.text(), "the old code gives Total[cents=");
+  }
+
+  @Test
+  void aQueryThatIgnoresTheVersionIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public Total queryTyped(String query, QueryContext context) { return new Total(total + 1); }
+    }
+    assertThat(report(Wrong::new)).contains(Cause.CHANGED_RULE.text(), "the answer to the query total");
+  }
+
+  @Test
+  void aSnapshotThatPreventsARollbackIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public int snapshotVersion() { return 2; }
+    }
+    assertThat(report(Wrong::new)).contains(Cause.NEW_SNAPSHOT.text(), "snapshotVersion() is 2");
+  }
+
+  @Test
+  void anUnreadableOldSnapshotIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public void restore(InputStream in, int version) throws IOException { super.restore(in, 2); }
+    }
+    assertThat(report(Wrong::new)).contains(Cause.OLD_SNAPSHOT.text(), "EOFException");
+  }
+
+  @Test
+  void aMigrationThatThrowsIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public void upgrade(int fromVersion, ApplyContext context) { throw new IllegalStateException("broken"); }
+    }
+    assertThat(report(Wrong::new)).contains("upgrade() threw", "the upgrade from version 1 to 2");
+  }
+
+  @Test
+  void aVersionThatWasNotRaisedIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public int version() { return 1; }
+    }
+    assertThat(report(Wrong::new)).contains("version() was not raised", "return 2 from version()");
+  }
+
+  @Test
+  void aDifferentNameIsNamed() {
+    class Wrong extends V2 {
+      @Override
+      public String name() { return "other"; }
+    }
+    assertThat(report(Wrong::new)).contains("override name() in the new code to return \"till\"");
+  }
+}

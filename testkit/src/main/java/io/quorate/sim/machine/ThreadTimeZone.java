@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import java.time.ZoneId;
+import java.util.Date;
+import java.util.TimeZone;
+import java.util.function.Supplier;
+
+/**
+ * A default time zone that differs for one thread only, so that tests that run in parallel keep
+ * theirs. It relies on {@link TimeZone#getDefault} returning a clone of the installed zone.
+ */
+final class ThreadTimeZone extends TimeZone {
+  private static final long serialVersionUID = 1L;
+
+  private final long ownerId = Thread.currentThread().threadId();
+  private final TimeZone ofOwner;
+  private final TimeZone ofOthers;
+  private volatile boolean installed;
+
+  private ThreadTimeZone(TimeZone ofOwner, TimeZone ofOthers) {
+    this.ofOwner = ofOwner;
+    this.ofOthers = ofOthers;
+  }
+
+  /** Runs a task with another default zone. Calls must not overlap. */
+  static <T> T call(String zone, Supplier<T> task) {
+    TimeZone before = TimeZone.getDefault();
+    ThreadTimeZone split = new ThreadTimeZone(TimeZone.getTimeZone(zone), before);
+    // A zone with the ID of the default delegates toZoneId() to it, which would recurse.
+    split.setID("Quorate/Test");
+    TimeZone.setDefault(split);
+    split.installed = true;
+    try {
+      return task.get();
+    } finally {
+      TimeZone.setDefault(before);
+    }
+  }
+
+  private boolean isOwner() {
+    return Thread.currentThread().threadId() == ownerId;
+  }
+
+  private TimeZone current() {
+    return isOwner() ? ofOwner : ofOthers;
+  }
+
+  @Override
+  public Object clone() {
+    return isOwner() && !installed ? this : current().clone(); // setDefault() clones as well
+  }
+
+  @Override
+  public ZoneId toZoneId() {
+    return current().toZoneId();
+  }
+
+  @Override
+  public int getOffset(long millis) {
+    return current().getOffset(millis);
+  }
+
+  @Override
+  public int getOffset(int era, int year, int month, int day, int dayOfWeek, int millis) {
+    return current().getOffset(era, year, month, day, dayOfWeek, millis);
+  }
+
+  @Override
+  public int getRawOffset() {
+    return current().getRawOffset();
+  }
+
+  @Override
+  public void setRawOffset(int offsetMillis) {
+    throw new UnsupportedOperationException("the default time zone is read-only");
+  }
+
+  @Override
+  public boolean useDaylightTime() {
+    return current().useDaylightTime();
+  }
+
+  @Override
+  public boolean inDaylightTime(Date date) {
+    return current().inDaylightTime(date);
+  }
+}
