@@ -168,11 +168,14 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
       Stage<M, C, Q> stage = new Stage<>(simulation.seed(seed), setup);
       SimResult result = stage.run(roomy(withFixedMembers(stage.simulation.plan())));
-      if (!result.passed()) {
-        return report(stage, result);
-      }
       if (stage.last != null) {
         stage.last.addTo(failed);
+      }
+      if (failed.isConclusive()) {
+        break;
+      }
+      if (!result.passed()) {
+        return report(stage, result);
       }
     }
     return failed.problem();

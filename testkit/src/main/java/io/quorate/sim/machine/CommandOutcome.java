@@ -4,7 +4,6 @@ package io.quorate.sim.machine;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ record CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<St
   /** In what it differs from another one; null if it does not. */
   @Nullable String difference(CommandOutcome other) {
     boolean sameException = comparesText && other.comparesText
-        ? Objects.equals(thrown, other.thrown) : (thrown == null) == (other.thrown == null);
+        ? isSameException(thrown, other.thrown) : (thrown == null) == (other.thrown == null);
     if (!sameException) {
       return "exception";
     }
@@ -37,6 +36,14 @@ record CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<St
       return "result";
     }
     return requests.equals(other.requests) ? null : "timer, effect or event";
+  }
+
+  /** The JIT compiler drops the message of frequent exceptions, such as a null dereference. */
+  private static boolean isSameException(@Nullable String one, @Nullable String other) {
+    if (one == null || other == null) {
+      return one == null && other == null;
+    }
+    return one.equals(other) || one.startsWith(other + ": ") || other.startsWith(one + ": ");
   }
 
   /** As people read it. */

@@ -13,18 +13,27 @@ import org.jspecify.annotations.Nullable;
  * sees this. It spans all seeds, because a run with few commands may have no success by chance.
  */
 public final class FailedCommands {
+  private static final int CONCLUSIVE_FAILURES = 100;
+
   private final Map<Integer, String> firstFailureByVersion = new TreeMap<>();
   private final Set<Integer> versionsWithSuccess = new TreeSet<>();
+  private long failures;
 
   /** Starts with no commands. */
   public FailedCommands() {}
 
   void add(Applied applied, MachineLog log) {
     if (applied.outcome().thrown() != null) {
+      failures++;
       firstFailureByVersion.computeIfAbsent(applied.version(), version -> log.text(applied) + " -> " + applied.outcome().thrown());
     } else if (!applied.isUpgrade()) {
       versionsWithSuccess.add(applied.version());
     }
+  }
+
+  /** Returns true if so many commands have thrown, and none succeeded, that chance is ruled out. */
+  public boolean isConclusive() {
+    return failures >= CONCLUSIVE_FAILURES && versionsWithSuccess.isEmpty();
   }
 
   /** Returns a report if no command succeeded under some version; otherwise null. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rollout {
   private static final long FAST_STEP_NANOS = 200_000_000;
-  private static final long DOWNTIME_NANOS_MAX = 100_000_000;
+  private static final int DOWNTIME_NANOS_MAX = 100_000_000;
 
   /** A lost replica prevents the activation, so the wait for it is limited. */
   private static final int ACTIVATION_STEPS_MAX = 25;
@@ -55,7 +55,7 @@ final class Rollout {
   /** Schedules the restarts over the first two thirds of the time. */
   void start(SimCluster cluster) {
     List<SimNode> order = new ArrayList<>(cluster.nodes());
-    Collections.rotate(order, (int) random.below(order.size()));
+    Collections.rotate(order, random.below(order.size()));
     List<SimNode> allButLast = order.subList(0, order.size() - 1);
     allButLast.forEach(node -> restarts.add(new Restart(node, true)));
     allButLast.forEach(node -> restarts.add(new Restart(node, false)));
@@ -133,7 +133,7 @@ final class Rollout {
     if (node.isUp()) { // otherwise the fault that stopped it also starts it
       node.crash();
       node.breakConnections(random);
-      world.after(1_000_000 + random.below(DOWNTIME_NANOS_MAX), node::start);
+      world.after(1_000_000L + random.below(DOWNTIME_NANOS_MAX), node::start);
     }
   }
 }
