@@ -120,7 +120,8 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    *
    * @param newCommands generates byte arrays, or commands of the new code if that is typed
    */
-  public MachineSimulation<M, C, Q> upgradeTo(Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
+  public MachineSimulation<M, C, Q> upgradeTo(
+      Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
     return with(setup.withUpgrade(new Upgrade(setup.kind(), newCode, newCommands)));
   }
 
@@ -183,8 +184,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
 
   /** The replica that keeps the old code must remain a voter, or a rollback would be too late. */
   private SimPlan withFixedMembers(SimPlan plan) {
-    return setup.upgrade() == null ? plan
-        : plan.withFaults(plan.faults().stream().filter(fault -> !fault.kind().family().equals("members")).toList());
+    return setup.upgrade() == null
+        ? plan
+        : plan.withFaults(
+            plan.faults().stream()
+                .filter(fault -> !fault.kind().family().equals("members"))
+                .toList());
   }
 
   /** Commands of anybody's may be larger than those that the limits of a seed are drawn for. */

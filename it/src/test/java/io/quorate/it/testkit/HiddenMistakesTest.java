@@ -28,7 +28,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("asserts the JVM's default locale and time zone")
 final class HiddenMistakesTest {
   private static MachineSimulation<V1, OldCommand, String> simulation(Supplier<V1> kind) {
-    return Simulation.of(Backends.RAFT).typed(kind)
+    return Simulation.of(Backends.RAFT)
+        .typed(kind)
         .clients(2, (random, client) -> new OldCommand.Pay(random.nextInt(20)))
         .time(Duration.ofSeconds(1));
   }
@@ -46,7 +47,9 @@ final class HiddenMistakesTest {
   void commandsThatAllThrowFail() {
     class Wrong extends V1 {
       @Override
-      public Total applyTyped(OldCommand command, ApplyContext context) { throw new IllegalStateException("broken"); }
+      public Total applyTyped(OldCommand command, ApplyContext context) {
+        throw new IllegalStateException("broken");
+      }
     }
     assertThat(report(Wrong::new)).contains("every command threw", "IllegalStateException: broken");
   }
@@ -55,7 +58,9 @@ final class HiddenMistakesTest {
   void commandsThatAreAllRejectedFail() {
     class Wrong extends V1 {
       @Override
-      public int requiredVersionTyped(OldCommand command) { return 2; }
+      public int requiredVersionTyped(OldCommand command) {
+        return 2;
+      }
     }
     assertThat(report(Wrong::new)).contains("rejected every command", "needs version 2");
   }
@@ -64,7 +69,9 @@ final class HiddenMistakesTest {
   void theDefaultTimeZoneIsNamed() {
     class Wrong extends V1 {
       @Override
-      public Total applyTyped(OldCommand command, ApplyContext context) { return new Total(context.time().atZone(ZoneId.systemDefault()).getDayOfYear()); }
+      public Total applyTyped(OldCommand command, ApplyContext context) {
+        return new Total(context.time().atZone(ZoneId.systemDefault()).getDayOfYear());
+      }
     }
     assertThat(report(Wrong::new)).contains(Cause.TIME_ZONE.text());
   }
@@ -73,7 +80,9 @@ final class HiddenMistakesTest {
   void theDefaultLocaleIsNamed() {
     class Wrong extends V1 {
       @Override
-      public Total applyTyped(OldCommand command, ApplyContext context) { return new Total("TITLE".toLowerCase(Locale.getDefault()).hashCode()); }
+      public Total applyTyped(OldCommand command, ApplyContext context) {
+        return new Total("TITLE".toLowerCase(Locale.getDefault()).hashCode());
+      }
     }
     assertThat(report(Wrong::new)).contains(Cause.LOCALE.text());
   }
@@ -93,11 +102,14 @@ final class HiddenMistakesTest {
   void otherThreadsKeepTheirTimeZone() {
     Set<ZoneId> own = ConcurrentHashMap.newKeySet();
     Set<ZoneId> others = ConcurrentHashMap.newKeySet();
-    Supplier<V1> kind = () -> {
-      own.add(ZoneId.systemDefault());
-      others.add(CompletableFuture.supplyAsync(ZoneId::systemDefault, Thread::startVirtualThread).join());
-      return new V1();
-    };
+    Supplier<V1> kind =
+        () -> {
+          own.add(ZoneId.systemDefault());
+          others.add(
+              CompletableFuture.supplyAsync(ZoneId::systemDefault, Thread::startVirtualThread)
+                  .join());
+          return new V1();
+        };
     simulation(kind).faults("none").assertPasses();
     assertThat(own).hasSizeGreaterThan(1);
     assertThat(others).containsExactly(ZoneId.systemDefault());

@@ -30,8 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The test kit passes a correct upgrade, and names each mistake in a wrong one. */
 @Tag("full")
 final class UpgradeRehearsalTest {
-  private static MachineSimulation<V1, OldCommand, String> upgrade(String backend, Supplier<V1> from, Supplier<V2> to) {
-    return Simulation.of(Backends.simulated(backend)).typed(from)
+  private static MachineSimulation<V1, OldCommand, String> upgrade(
+      String backend, Supplier<V1> from, Supplier<V2> to) {
+    return Simulation.of(Backends.simulated(backend))
+        .typed(from)
         .clients(2, (random, client) -> new OldCommand.Pay(random.nextInt(20)))
         .queries((random, client) -> "total")
         .invariant("the total is not negative", till -> till.total >= 0)
@@ -54,24 +56,34 @@ final class UpgradeRehearsalTest {
         return super.applyTyped(command, context);
       }
     }
-    upgrade(backend, V1::new, Counting::new).audit().seeds(1, Long.getLong("quorate.kit.seeds", 4)).assertPasses();
+    upgrade(backend, V1::new, Counting::new)
+        .audit()
+        .seeds(1, Long.getLong("quorate.kit.seeds", 4))
+        .assertPasses();
     assertThat(refunds).hasPositiveValue();
   }
 
   @Test
   void replicasAreRolledBackBeforeTheyAreUpgraded() {
     List<String> starts = new ArrayList<>();
-    Supplier<V1> from = () -> {
-      starts.add("1");
-      return new V1();
-    };
-    Supplier<V2> to = () -> {
-      starts.add("2");
-      return new V2();
-    };
-    Simulation.of(Backends.RAFT).nodes(3).typed(from)
+    Supplier<V1> from =
+        () -> {
+          starts.add("1");
+          return new V1();
+        };
+    Supplier<V2> to =
+        () -> {
+          starts.add("2");
+          return new V2();
+        };
+    Simulation.of(Backends.RAFT)
+        .nodes(3)
+        .typed(from)
         .clients(1, (random, client) -> new OldCommand.Pay(1))
-        .upgradeTo(to).faults("none").time(Duration.ofSeconds(3)).assertPasses();
+        .upgradeTo(to)
+        .faults("none")
+        .time(Duration.ofSeconds(3))
+        .assertPasses();
     assertThat(String.join("", starts)).contains("111" + "22" + "11" + "222");
   }
 
@@ -79,7 +91,9 @@ final class UpgradeRehearsalTest {
   void anUndeclaredCommandIsNamed() {
     class Wrong extends V2 {
       @Override
-      public int requiredVersionTyped(NewCommand command) { return 1; }
+      public int requiredVersionTyped(NewCommand command) {
+        return 1;
+      }
     }
     assertThat(report(Wrong::new)).contains(Cause.NEW_COMMAND.text(), "Refund[cents=");
   }
@@ -88,25 +102,33 @@ final class UpgradeRehearsalTest {
   void aRuleThatIgnoresTheVersionIsNamed() {
     class Wrong extends V2 {
       @Override
-      long fee(ApplyContext context) { return 1; }
+      long fee(ApplyContext context) {
+        return 1;
+      }
     }
-    assertThat(report(Wrong::new)).contains(Cause.CHANGED_RULE.text(), "the old code gives Total[cents=");
+    assertThat(report(Wrong::new))
+        .contains(Cause.CHANGED_RULE.text(), "the old code gives Total[cents=");
   }
 
   @Test
   void aQueryThatIgnoresTheVersionIsNamed() {
     class Wrong extends V2 {
       @Override
-      public Total queryTyped(String query, QueryContext context) { return new Total(total + 1); }
+      public Total queryTyped(String query, QueryContext context) {
+        return new Total(total + 1);
+      }
     }
-    assertThat(report(Wrong::new)).contains(Cause.CHANGED_RULE.text(), "the answer to the query total");
+    assertThat(report(Wrong::new))
+        .contains(Cause.CHANGED_RULE.text(), "the answer to the query total");
   }
 
   @Test
   void aSnapshotThatPreventsARollbackIsNamed() {
     class Wrong extends V2 {
       @Override
-      public int snapshotVersion() { return 2; }
+      public int snapshotVersion() {
+        return 2;
+      }
     }
     assertThat(report(Wrong::new)).contains(Cause.NEW_SNAPSHOT.text(), "snapshotVersion() is 2");
   }
@@ -115,7 +137,9 @@ final class UpgradeRehearsalTest {
   void anUnreadableOldSnapshotIsNamed() {
     class Wrong extends V2 {
       @Override
-      public void restore(InputStream in, int version) throws IOException { super.restore(in, 2); }
+      public void restore(InputStream in, int version) throws IOException {
+        super.restore(in, 2);
+      }
     }
     assertThat(report(Wrong::new)).contains(Cause.OLD_SNAPSHOT.text(), "EOFException");
   }
@@ -124,7 +148,9 @@ final class UpgradeRehearsalTest {
   void aMigrationThatThrowsIsNamed() {
     class Wrong extends V2 {
       @Override
-      public void upgrade(int fromVersion, ApplyContext context) { throw new IllegalStateException("broken"); }
+      public void upgrade(int fromVersion, ApplyContext context) {
+        throw new IllegalStateException("broken");
+      }
     }
     assertThat(report(Wrong::new)).contains("upgrade() threw", "the upgrade from version 1 to 2");
   }
@@ -133,7 +159,9 @@ final class UpgradeRehearsalTest {
   void aVersionThatWasNotRaisedIsNamed() {
     class Wrong extends V2 {
       @Override
-      public int version() { return 1; }
+      public int version() {
+        return 1;
+      }
     }
     assertThat(report(Wrong::new)).contains("version() was not raised", "return 2 from version()");
   }
@@ -142,7 +170,9 @@ final class UpgradeRehearsalTest {
   void aDifferentNameIsNamed() {
     class Wrong extends V2 {
       @Override
-      public String name() { return "other"; }
+      public String name() {
+        return "other";
+      }
     }
     assertThat(report(Wrong::new)).contains("override name() in the new code to return \"till\"");
   }

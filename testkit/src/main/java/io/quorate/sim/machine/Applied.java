@@ -34,6 +34,8 @@ record Applied(
   /** Applies it once more. */
   CommandOutcome again(StateMachine machine) {
     ReplayContext context = ReplayContext.again(this);
-    return isUpgrade() ? context.upgrade(machine, fromVersion) : context.apply(machine, command.clone());
+    return isUpgrade()
+        ? context.upgrade(machine, fromVersion)
+        : context.apply(machine, command.clone());
   }
 }

@@ -32,22 +32,27 @@ public enum Cause {
   /** The behavior changes with the JVM's default locale. */
   LOCALE("it depends on the default locale; pass Locale.ROOT when you format or change case"),
   /** The old code cannot apply a command that the new code accepts under the old version. */
-  NEW_COMMAND("the old code cannot decode or apply a new command; return the new version for it"
-      + " from requiredVersion() or requiredVersionTyped()"),
+  NEW_COMMAND(
+      "the old code cannot decode or apply a new command; return the new version for it"
+          + " from requiredVersion() or requiredVersionTyped()"),
   /** The new code cannot decode a command of the old code. */
-  OLD_COMMAND("the new code cannot decode an old command, which stays in the log; keep its type"
-      + " and its encoding"),
+  OLD_COMMAND(
+      "the new code cannot decode an old command, which stays in the log; keep its type"
+          + " and its encoding"),
   /** The two versions behave differently while the old one is active. */
-  CHANGED_RULE("the new code changes a rule or a result while the old version is active; keep the"
-      + " old behavior until context.version() is the new version, and declare new commands in"
-      + " requiredVersion()"),
+  CHANGED_RULE(
+      "the new code changes a rule or a result while the old version is active; keep the"
+          + " old behavior until context.version() is the new version, and declare new commands in"
+          + " requiredVersion()"),
   /** The new code cannot read a snapshot of the old code. */
-  OLD_SNAPSHOT("the new code cannot read a snapshot of the old code; make restore() read the format"
-      + " that its version parameter names"),
+  OLD_SNAPSHOT(
+      "the new code cannot read a snapshot of the old code; make restore() read the format"
+          + " that its version parameter names"),
   /** The old code cannot read a snapshot of the new code. */
-  NEW_SNAPSHOT("the old code cannot read a snapshot of the new code, which prevents a rollback;"
-      + " until upgrade() is called, write the old format and return the old version from"
-      + " snapshotVersion()"),
+  NEW_SNAPSHOT(
+      "the old code cannot read a snapshot of the new code, which prevents a rollback;"
+          + " until upgrade() is called, write the old format and return the old version from"
+          + " snapshotVersion()"),
   /** A command needs a version that the new code does not announce. */
   VERSION_NOT_RAISED("version() was not raised; return the highest version that the code supports");
 

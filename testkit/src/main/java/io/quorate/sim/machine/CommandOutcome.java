@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param requests timers, effects and events that it asked for
  * @param comparesText whether two exceptions differ if their texts do
  */
-record CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests, boolean comparesText) {
+record CommandOutcome(
+    byte @Nullable [] result,
+    @Nullable String thrown,
+    List<String> requests,
+    boolean comparesText) {
 
   CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests) {
     this(result, thrown, requests, true);
@@ -27,8 +31,10 @@ record CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<St
 
   /** In what it differs from another one; null if it does not. */
   @Nullable String difference(CommandOutcome other) {
-    boolean sameException = comparesText && other.comparesText
-        ? isSameException(thrown, other.thrown) : (thrown == null) == (other.thrown == null);
+    boolean sameException =
+        comparesText && other.comparesText
+            ? isSameException(thrown, other.thrown)
+            : (thrown == null) == (other.thrown == null);
     if (!sameException) {
       return "exception";
     }

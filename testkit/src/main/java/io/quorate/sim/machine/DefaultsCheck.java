@@ -19,7 +19,8 @@ final class DefaultsCheck {
   private static final int REPETITIONS = 16;
 
   /** The first two never have the same date, and the third differs in its minutes. */
-  private static final List<String> ZONES = List.of("Pacific/Kiritimati", "Pacific/Pago_Pago", "Asia/Kathmandu");
+  private static final List<String> ZONES =
+      List.of("Pacific/Kiritimati", "Pacific/Pago_Pago", "Asia/Kathmandu");
 
   /** Has a decimal comma and its own case rules for the letter i. */
   private static final Locale TURKISH = Locale.forLanguageTag("tr-TR");
@@ -57,7 +58,9 @@ final class DefaultsCheck {
     synchronized (LOCK) {
       Locale other = Locale.getDefault().getLanguage().equals("tr") ? Locale.US : TURKISH;
       String difference = check.compareWith(() -> check.replayIn(other));
-      return difference == null ? null : new Finding(Cause.LOCALE, "in the locale " + other + ", " + difference);
+      return difference == null
+          ? null
+          : new Finding(Cause.LOCALE, "in the locale " + other + ", " + difference);
     }
   }
 
@@ -105,6 +108,8 @@ final class DefaultsCheck {
         return "the " + difference + " differs for " + log.text(commands.get(i));
       }
     }
-    return Arrays.equals(one.state(), other.state()) ? null : "the state differs after " + commands.size() + " commands";
+    return Arrays.equals(one.state(), other.state())
+        ? null
+        : "the state differs after " + commands.size() + " commands";
   }
 }

@@ -25,7 +25,8 @@ public final class FailedCommands {
   void add(Applied applied, MachineLog log) {
     if (applied.outcome().thrown() != null) {
       failures++;
-      firstFailureByVersion.computeIfAbsent(applied.version(), version -> log.text(applied) + " -> " + applied.outcome().thrown());
+      firstFailureByVersion.computeIfAbsent(
+          applied.version(), version -> log.text(applied) + " -> " + applied.outcome().thrown());
     } else if (!applied.isUpgrade()) {
       versionsWithSuccess.add(applied.version());
     }
@@ -40,8 +41,10 @@ public final class FailedCommands {
   public @Nullable String problem() {
     for (Map.Entry<Integer, String> first : firstFailureByVersion.entrySet()) {
       if (!versionsWithSuccess.contains(first.getKey())) {
-        return "every command threw an exception under version " + first.getKey()
-            + "; fix apply(), or let the clients submit valid commands\n  the first: " + first.getValue();
+        return "every command threw an exception under version "
+            + first.getKey()
+            + "; fix apply(), or let the clients submit valid commands\n  the first: "
+            + first.getValue();
       }
     }
     return null;

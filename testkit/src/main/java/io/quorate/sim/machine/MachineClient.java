@@ -134,7 +134,8 @@ final class MachineClient<C, Q> {
 
   private byte[] nextCommand() {
     byte[] newCommand = rollout == null ? null : rollout.newCommand(drawn, number);
-    return newCommand != null ? newCommand
+    return newCommand != null
+        ? newCommand
         : setup.encode().apply(Objects.requireNonNull(setup.commands()).draw(drawn, number));
   }
 

@@ -132,9 +132,10 @@ final class MachineLog {
 
   /** A command as people read it. */
   String text(Applied applied) {
-    String what = applied.isUpgrade()
-        ? "the upgrade from version " + applied.fromVersion() + " to " + applied.version()
-        : words.command().apply(applied.command());
+    String what =
+        applied.isUpgrade()
+            ? "the upgrade from version " + applied.fromVersion() + " to " + applied.version()
+            : words.command().apply(applied.command());
     return "command " + applied.index() + ", " + what;
   }
 }

@@ -45,7 +45,8 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    return new WatchedMachine<>(node, setup, world, log, rollout != null && rollout.hasNewCode(node));
+    return new WatchedMachine<>(
+        node, setup, world, log, rollout != null && rollout.hasNewCode(node));
   }
 
   @Override
@@ -55,7 +56,8 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
     }
     for (int i = 1; i <= options.clients(); i++) {
       clients.add(
-          new MachineClient<>(world, i, to.client("c" + i, options.client()), log, options, setup, rollout));
+          new MachineClient<>(
+              world, i, to.client("c" + i, options.client()), log, options, setup, rollout));
     }
     if (rollout != null) {
       rollout.start(to);
@@ -119,8 +121,10 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
   @Override
   public void checkAll() {
     if (!log.hasCommands() && log.rejection() != null) {
-      world.fail("the leader rejected every command; check the clients' commands and"
-          + " requiredVersion(). The first was " + log.rejection());
+      world.fail(
+          "the leader rejected every command; check the clients' commands and"
+              + " requiredVersion(). The first was "
+              + log.rejection());
       return;
     }
     finding = checkDeployment(setup.audit());

@@ -11,4 +11,5 @@ import io.quorate.api.statemachine.QueryContext;
  * @param timeNanos consensus time, as that replica told it
  * @param version the active version
  */
-record Question(long index, long timeNanos, int version, byte[] query, byte[] answer) implements QueryContext {}
+record Question(long index, long timeNanos, int version, byte[] query, byte[] answer)
+    implements QueryContext {}

@@ -47,13 +47,23 @@ final class ReplayContext implements ApplyContext {
   /** For a command that a replica applies. */
   static ReplayContext of(ApplyContext replica) {
     return new ReplayContext(
-        replica, replica.index(), replica.epoch(), replica.timeNanos(), replica.version(), new ArrayList<>());
+        replica,
+        replica.index(),
+        replica.epoch(),
+        replica.timeNanos(),
+        replica.version(),
+        new ArrayList<>());
   }
 
   /** For a command that was applied. */
   static ReplayContext again(Applied applied) {
     return new ReplayContext(
-        null, applied.index(), applied.epoch(), applied.timeNanos(), applied.version(), applied.cancelled());
+        null,
+        applied.index(),
+        applied.epoch(),
+        applied.timeNanos(),
+        applied.version(),
+        applied.cancelled());
   }
 
   /** Applies a command in this context. */

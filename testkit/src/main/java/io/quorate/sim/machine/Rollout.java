@@ -120,7 +120,8 @@ final class Rollout {
       return false;
     }
     var known = cluster.oracle().configurationOf(leader.id());
-    return cluster.bucket() == null || (known != null && cluster.members().stream().allMatch(known::has));
+    return cluster.bucket() == null
+        || (known != null && cluster.members().stream().allMatch(known::has));
   }
 
   private void restart(Restart restart) {

@@ -52,7 +52,17 @@ public record Setup<M extends StateMachine, C, Q>(
   public Setup<M, C, Q> with(
       int number, @Nullable Draw<? extends C> submitted, @Nullable Draw<? extends Q> asked) {
     return new Setup<>(
-        kind, number, submitted, asked, encode, encodeQuery, words, invariants, receivers, audit, upgrade);
+        kind,
+        number,
+        submitted,
+        asked,
+        encode,
+        encodeQuery,
+        words,
+        invariants,
+        receivers,
+        audit,
+        upgrade);
   }
 
   /** The same with other invariants. */
@@ -78,7 +88,18 @@ public record Setup<M extends StateMachine, C, Q>(
 
   /** Returns a copy that deploys new code during each run. */
   public Setup<M, C, Q> withUpgrade(Upgrade next) {
-    return new Setup<>(kind, clients, commands, queries, encode, encodeQuery, next.extend(words), invariants, receivers, audit, next);
+    return new Setup<>(
+        kind,
+        clients,
+        commands,
+        queries,
+        encode,
+        encodeQuery,
+        next.extend(words),
+        invariants,
+        receivers,
+        audit,
+        next);
   }
 
   /** Returns the factory of the newest code, which can apply the whole log. */
@@ -92,6 +113,16 @@ public record Setup<M extends StateMachine, C, Q>(
       SortedMap<String, Function<byte[], byte @Nullable []>> outside,
       boolean always) {
     return new Setup<>(
-        kind, clients, commands, queries, encode, encodeQuery, said, rules, outside, always, upgrade);
+        kind,
+        clients,
+        commands,
+        queries,
+        encode,
+        encodeQuery,
+        said,
+        rules,
+        outside,
+        always,
+        upgrade);
   }
 }

@@ -21,7 +21,10 @@ public final class Upgrade {
    *
    * @param newCommands generates bytes or typed commands of the new code; null if there are none
    */
-  public Upgrade(Supplier<? extends StateMachine> oldCode, Supplier<? extends StateMachine> newCode, @Nullable Draw<?> newCommands) {
+  public Upgrade(
+      Supplier<? extends StateMachine> oldCode,
+      Supplier<? extends StateMachine> newCode,
+      @Nullable Draw<?> newCommands) {
     this.oldCode = oldCode;
     this.newCode = newCode;
     this.newCommands = newCommands;
@@ -32,13 +35,23 @@ public final class Upgrade {
   /** Returns why the deployment cannot work, whatever the commands are; null if it may. */
   public @Nullable String problem() {
     if (!oldSample.name().equals(newSample.name())) {
-      return "name() is \"" + oldSample.name() + "\" in the old code and \"" + newSample.name()
+      return "name() is \""
+          + oldSample.name()
+          + "\" in the old code and \""
+          + newSample.name()
           + "\" in the new code, so each refuses the other's snapshots; override name() in the new"
-          + " code to return \"" + oldSample.name() + "\"";
+          + " code to return \""
+          + oldSample.name()
+          + "\"";
     }
     if (newVersion() <= oldVersion()) {
-      return "version() was not raised: it is " + oldVersion() + " in the old code and " + newVersion()
-          + " in the new code; return " + (oldVersion() + 1) + " from version() in the new code";
+      return "version() was not raised: it is "
+          + oldVersion()
+          + " in the old code and "
+          + newVersion()
+          + " in the new code; return "
+          + (oldVersion() + 1)
+          + " from version() in the new code";
     }
     return null;
   }
@@ -71,8 +84,10 @@ public final class Upgrade {
     if (newSample instanceof TypedStateMachine<?, ?, ?> typed) {
       return encode(typed, command);
     }
-    throw new IllegalArgumentException("the new code is not a TypedStateMachine, so upgradeTo() needs commands of type byte[], not "
-        + command.getClass().getName());
+    throw new IllegalArgumentException(
+        "the new code is not a TypedStateMachine, so upgradeTo() needs commands of type byte[], not"
+            + " "
+            + command.getClass().getName());
   }
 
   @SuppressWarnings("unchecked") // the codec refuses a value of another type
@@ -80,7 +95,8 @@ public final class Upgrade {
     try {
       return machine.commands().encode((C) command);
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException("upgradeTo() was given " + command + ", which is not a command of the new code: " + e, e);
+      throw new IllegalArgumentException(
+          "upgradeTo() was given " + command + ", which is not a command of the new code: " + e, e);
     }
   }
 
@@ -90,7 +106,10 @@ public final class Upgrade {
       return old;
     }
     Words next = Words.typed(typed.commands(), typed.results(), typed.queries());
-    return new Words(bytes -> (decodeFailure(oldSample, bytes) == null ? old : next).command().apply(bytes), old.result(), old.query());
+    return new Words(
+        bytes -> (decodeFailure(oldSample, bytes) == null ? old : next).command().apply(bytes),
+        old.result(),
+        old.query());
   }
 
   /** Returns why a state machine cannot decode a command; null if it can. */

@@ -43,12 +43,15 @@ final class UpgradeCheck {
   }
 
   private @Nullable Finding replay(List<byte[]> newCommands) {
-    Map<Long, List<Question>> questions = log.questions().stream().collect(Collectors.groupingBy(Question::index));
-    List<Applied> commands = log.commands().stream().filter(each -> each.version() <= upgrade.oldVersion()).toList();
+    Map<Long, List<Question>> questions =
+        log.questions().stream().collect(Collectors.groupingBy(Question::index));
+    List<Applied> commands =
+        log.commands().stream().filter(each -> each.version() <= upgrade.oldVersion()).toList();
     for (int i = 0; i < commands.size(); i++) {
       Applied applied = commands.get(i);
       Finding finding = apply(applied, log.text(applied));
-      if (finding == null && (i < SNAPSHOT_INTERVAL || i % SNAPSHOT_INTERVAL == 0 || i == commands.size() - 1)) {
+      if (finding == null
+          && (i < SNAPSHOT_INTERVAL || i % SNAPSHOT_INTERVAL == 0 || i == commands.size() - 1)) {
         finding = exchangeSnapshots(log.text(applied));
       }
       if (finding == null) {
@@ -72,10 +75,28 @@ final class UpgradeCheck {
       int required = newMachine.requiredVersion(command.clone());
       Finding finding = null;
       if (required > upgrade.newVersion()) {
-        finding = new Finding(Cause.VERSION_NOT_RAISED, text + " requires version " + required + ", but version() is " + upgrade.newVersion());
+        finding =
+            new Finding(
+                Cause.VERSION_NOT_RAISED,
+                text
+                    + " requires version "
+                    + required
+                    + ", but version() is "
+                    + upgrade.newVersion());
       } else if (required <= upgrade.oldVersion()) {
         index++;
-        finding = apply(new Applied(index, last.epoch(), last.timeNanos(), last.version(), 0, command, last.outcome(), List.of()), text);
+        finding =
+            apply(
+                new Applied(
+                    index,
+                    last.epoch(),
+                    last.timeNanos(),
+                    last.version(),
+                    0,
+                    command,
+                    last.outcome(),
+                    List.of()),
+                text);
       }
       if (finding != null) {
         return finding;
@@ -102,9 +123,15 @@ final class UpgradeCheck {
       return null;
     }
     boolean onlyOldThrew = ofOld.thrown() != null && ofNew.thrown() == null;
-    return new Finding(onlyOldThrew ? Cause.NEW_COMMAND : Cause.CHANGED_RULE,
-        text + ": the " + difference + " differs; the old code gives " + ofOld.text(log.words())
-            + ", the new code " + ofNew.text(log.words()));
+    return new Finding(
+        onlyOldThrew ? Cause.NEW_COMMAND : Cause.CHANGED_RULE,
+        text
+            + ": the "
+            + difference
+            + " differs; the old code gives "
+            + ofOld.text(log.words())
+            + ", the new code "
+            + ofNew.text(log.words()));
   }
 
   private @Nullable Finding ask(List<Question> questions) {
@@ -113,8 +140,12 @@ final class UpgradeCheck {
       byte[] ofNew = answer(newMachine, question);
       nondeterministic |= !Arrays.equals(ofOld, answer(control, question));
       if (!Arrays.equals(ofOld, ofNew)) {
-        return new Finding(Cause.CHANGED_RULE, "the answer to the query " + log.words().query().apply(question.query())
-            + " differs after command " + question.index());
+        return new Finding(
+            Cause.CHANGED_RULE,
+            "the answer to the query "
+                + log.words().query().apply(question.query())
+                + " differs after command "
+                + question.index());
       }
     }
     return null;
@@ -131,7 +162,9 @@ final class UpgradeCheck {
   /** Compares states as the old code writes them, since the new code may write other bytes. */
   private @Nullable Finding exchangeSnapshots(String after) {
     byte[] state = States.of(oldMachine);
-    nondeterministic |= !Arrays.equals(state, States.of(control)) || !Arrays.equals(state, rewrite(upgrade.oldCode(), state));
+    nondeterministic |=
+        !Arrays.equals(state, States.of(control))
+            || !Arrays.equals(state, rewrite(upgrade.oldCode(), state));
     String where = "the snapshot after " + after;
     byte[] upgraded;
     try {
@@ -140,14 +173,22 @@ final class UpgradeCheck {
       return new Finding(Cause.OLD_SNAPSHOT, where + ": " + e);
     }
     if (newMachine.snapshotVersion() > upgrade.oldVersion()) {
-      return new Finding(Cause.NEW_SNAPSHOT, where + ": snapshotVersion() is " + newMachine.snapshotVersion()
-          + " while version " + upgrade.oldVersion() + " is active");
+      return new Finding(
+          Cause.NEW_SNAPSHOT,
+          where
+              + ": snapshotVersion() is "
+              + newMachine.snapshotVersion()
+              + " while version "
+              + upgrade.oldVersion()
+              + " is active");
     }
     try {
       boolean sameState = Arrays.equals(state, rewrite(upgrade.oldCode(), States.of(newMachine)));
       boolean survives = Arrays.equals(state, rewrite(upgrade.oldCode(), upgraded));
       if (sameState) {
-        return survives ? null : new Finding(Cause.OLD_SNAPSHOT, where + " restores a different state");
+        return survives
+            ? null
+            : new Finding(Cause.OLD_SNAPSHOT, where + " restores a different state");
       }
       return survives
           ? new Finding(Cause.CHANGED_RULE, "the state differs after " + after)

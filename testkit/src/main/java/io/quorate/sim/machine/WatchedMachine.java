@@ -31,7 +31,8 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   private final MachineLog log;
   private long index;
 
-  WatchedMachine(NodeId node, Setup<M, ?, ?> setup, World world, MachineLog log, boolean isNewCode) {
+  WatchedMachine(
+      NodeId node, Setup<M, ?, ?> setup, World world, MachineLog log, boolean isNewCode) {
     this.machine = (isNewCode ? setup.latest() : setup.kind()).get();
     this.isNewCode = isNewCode;
     this.node = node;
@@ -57,7 +58,11 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     long timeNanos = in.getLong();
     int version = in.getInt();
     return new Question(
-        index, timeNanos, version, query, Arrays.copyOfRange(answered, in.position(), answered.length));
+        index,
+        timeNanos,
+        version,
+        query,
+        Arrays.copyOfRange(answered, in.position(), answered.length));
   }
 
   @Override
@@ -113,13 +118,22 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     return result;
   }
 
-  private Applied record(ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
+  private Applied record(
+      ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
     index = context.index();
     // While both versions can run, their exception texts and snapshot bytes may differ.
     Upgrade upgrade = setup.upgrade();
     boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
-    Applied applied = new Applied(index, context.epoch(), context.timeNanos(), context.version(), fromVersion,
-        command, mixed ? outcome.ignoringText() : outcome, context.cancelled());
+    Applied applied =
+        new Applied(
+            index,
+            context.epoch(),
+            context.timeNanos(),
+            context.version(),
+            fromVersion,
+            command,
+            mixed ? outcome.ignoringText() : outcome,
+            context.cancelled());
     log.onApplied(node, applied, setup.audit() && !mixed ? stateHash() : null);
     checkInvariants(applied);
     return applied;

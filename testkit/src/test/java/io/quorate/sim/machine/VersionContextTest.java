@@ -16,25 +16,39 @@ import org.junit.jupiter.api.Test;
 /** The kit's contexts and snapshots pass versions on to the state machine. */
 final class VersionContextTest {
   private final List<String> calls = new ArrayList<>();
-  private final StateMachine machine = new StateMachine() {
-    @Override
-    public int version() { return 3; }
+  private final StateMachine machine =
+      new StateMachine() {
+        @Override
+        public int version() {
+          return 3;
+        }
 
-    @Override
-    public int snapshotVersion() { return 2; }
+        @Override
+        public int snapshotVersion() {
+          return 2;
+        }
 
-    @Override
-    public void upgrade(int fromVersion, ApplyContext context) { calls.add("upgrade " + fromVersion + " to " + context.version()); }
+        @Override
+        public void upgrade(int fromVersion, ApplyContext context) {
+          calls.add("upgrade " + fromVersion + " to " + context.version());
+        }
 
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) { calls.add("apply " + context.version()); return command; }
+        @Override
+        public byte[] apply(byte[] command, ApplyContext context) {
+          calls.add("apply " + context.version());
+          return command;
+        }
 
-    @Override
-    public SnapshotSource capture() { return out -> out.write(7); }
+        @Override
+        public SnapshotSource capture() {
+          return out -> out.write(7);
+        }
 
-    @Override
-    public void restore(InputStream in, int version) { calls.add("restore " + version); }
-  };
+        @Override
+        public void restore(InputStream in, int version) {
+          calls.add("restore " + version);
+        }
+      };
 
   @Test
   void aTestSetsTheVersionAndUpgradesOnce() {
