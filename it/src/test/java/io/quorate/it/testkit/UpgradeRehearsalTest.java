@@ -58,7 +58,7 @@ final class UpgradeRehearsalTest {
     }
     upgrade(backend, V1::new, Counting::new)
         .audit()
-        .seeds(1, Long.getLong("quorate.kit.seeds", 4))
+        .seeds(1, Long.getLong("quorate.kit.seeds", 12))
         .assertPasses();
     assertThat(refunds).hasPositiveValue();
   }

@@ -54,6 +54,8 @@ final class Rollout {
 
   /** Schedules the restarts over the first two thirds of the time. */
   void start(SimCluster cluster) {
+    // Sessions keep the texts of exceptions, and new code may write other bytes in the old format.
+    cluster.oracle().allowDifferentSnapshots();
     List<SimNode> order = new ArrayList<>(cluster.nodes());
     Collections.rotate(order, random.below(order.size()));
     List<SimNode> allButLast = order.subList(0, order.size() - 1);

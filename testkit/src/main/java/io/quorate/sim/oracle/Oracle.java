@@ -55,6 +55,7 @@ public final class Oracle {
   private final HashSet<Long> sequences = new HashSet<>();
   private final Slab.Cursor cursor = new Slab.Cursor();
   private long committedIndex;
+  private boolean comparesSnapshots = true;
   private Consumer<NodeId> takeovers = node -> {};
   private BiConsumer<Entry, Settlement> settlements = (entry, settlement) -> {};
   private final Map<Long, SnapshotRef> snapshots = new HashMap<>();
@@ -357,6 +358,11 @@ public final class Oracle {
     }
   }
 
+  /** Stops comparing the bytes of snapshots, for runs in which replicas have different code. */
+  public void allowDifferentSnapshots() {
+    comparesSnapshots = false;
+  }
+
   /** A snapshot is complete, taken here or received: it must be a cut of the one log. */
   void onSnapshot(NodeId node, SnapshotRef snapshot) {
     ChainHash hash = snapshot.hash();
@@ -365,7 +371,7 @@ public final class Oracle {
       world.fail(node + " has " + snapshot + " of a log that is not the committed one");
     }
     SnapshotRef other = snapshots.putIfAbsent(snapshot.slot(), snapshot);
-    if (other != null && !Arrays.equals(other.sha256(), snapshot.sha256())) {
+    if (comparesSnapshots && other != null && !Arrays.equals(other.sha256(), snapshot.sha256())) {
       world.fail(
           "states differ after slot "
               + snapshot.slot()
