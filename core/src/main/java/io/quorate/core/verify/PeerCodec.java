@@ -33,23 +33,25 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (message instanceof Request request) {
-      return new WireMessage(start(request, REQUEST_BYTES).array(), List.of());
+      byte[] head = new byte[REQUEST_BYTES];
+      write(request, ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN));
+      return new WireMessage(head, List.of());
     }
     if (message instanceof Response response) {
-      ByteBuffer out = start(response.request(), SAMPLES_AT + Sample.sizeBytes(response.samples()));
+      byte[] head = new byte[SAMPLES_AT + Sample.sizeBytes(response.samples())];
+      ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
+      write(response.request(), out);
       Digest digest = response.digest();
       out.putInt(response.version());
       out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
       Sample.write(response.samples(), out);
-      return new WireMessage(out.array(), List.of());
+      return new WireMessage(head, List.of());
     }
     return backend.encode(message);
   }
 
-  private static ByteBuffer start(Request request, int sizeBytes) {
-    return ByteBuffer.allocate(sizeBytes)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .putLong(MAGIC)
+  private static void write(Request request, ByteBuffer out) {
+    out.putLong(MAGIC)
         .putLong(request.slot())
         .putLong(request.from())
         .putLong(request.to())
