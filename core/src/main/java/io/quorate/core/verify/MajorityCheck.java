@@ -86,12 +86,15 @@ public final class MajorityCheck {
     return target != null;
   }
 
-  /** Handles a new connection. The peer may have restarted, so its last answer is void. */
+  /**
+   * Handles a new connection. The peer may have restarted, so it is asked again. Only its answer
+   * ends a dispute: otherwise a wrong replica could lead or save a snapshot in the meantime.
+   */
   public void connected(NodeId peer, boolean comparesResults) {
     unanswered.remove(peer);
-    witnesses.remove(peer);
+    Witness previous = witnesses.remove(peer);
     if (comparesResults) {
-      witnesses.put(peer, new Witness());
+      witnesses.put(peer, new Witness(previous));
     }
   }
 
@@ -214,6 +217,7 @@ public final class MajorityCheck {
   private Verdict count(Configuration voters, Map<NodeId, Witness> voting) {
     Disputed dispute = null;
     boolean awaited = false;
+    List<Difference> differences = new ArrayList<>();
     for (Map.Entry<NodeId, Witness> each : voting.entrySet()) {
       Difference difference = each.getValue().difference();
       awaited |= each.getValue().isAwaited();
@@ -224,11 +228,14 @@ public final class MajorityCheck {
           return new Outvoted(others, difference);
         }
         dispute = new Disputed(each.getKey(), difference);
+        differences.add(difference);
       }
     }
-    // A peer that lacks part of the range must not outvote, or overtake, one that has all of it.
-    boolean countAbstentions = dispute == null && !awaited;
-    if (voters.quorumHolds(node -> node.equals(self) || agrees(node, countAbstentions))) {
+    // A peer that lacks part of the range must not overtake one that has all of it, and outvotes
+    // it only on the part that it has.
+    boolean countAbstentions = !awaited;
+    if (voters.quorumHolds(
+        node -> node.equals(self) || agrees(node, countAbstentions, differences))) {
       return new Confirmed();
     }
     if (dispute != null) {
@@ -252,11 +259,13 @@ public final class MajorityCheck {
     return peers;
   }
 
-  private boolean agrees(NodeId peer, boolean countAbstentions) {
+  private boolean agrees(NodeId peer, boolean countAbstentions, List<Difference> differences) {
     Witness witness = witnesses.get(peer);
     return witness != null
         && (witness.state() == Witness.State.AGREES
-            || (countAbstentions && witness.state() == Witness.State.ABSTAINS));
+            || (countAbstentions
+                && witness.state() == Witness.State.ABSTAINS
+                && differences.stream().allMatch(witness::refutes)));
   }
 
   private boolean isReachable(NodeId peer) {

@@ -27,9 +27,10 @@ public final class ResultHistory {
    * The outcome of a comparison.
    *
    * @param from the first index that both runs have a sum for; {@link Long#MAX_VALUE} if none
+   * @param to the results are equal from there up to this index
    * @param difference null if none was found
    */
-  record Comparison(long from, @Nullable Difference difference) {}
+  record Comparison(long from, long to, @Nullable Difference difference) {}
 
   private final SumRing[] rings = {
     new SumRing(0, RECENT_COMMANDS), new SumRing(8, 1 << 14), new SumRing(16, 1 << 12)
@@ -175,14 +176,14 @@ public final class ResultHistory {
       if (previous != null && sample.index() > after) {
         int theirHash = sample.sum() - previous.sum();
         if (theirHash != own - ownPrevious) {
-          return new Comparison(
-              from, new Difference(false, previous.index(), sample.index(), theirHash));
+          long to = previous.index();
+          return new Comparison(from, to, new Difference(false, to, sample.index(), theirHash));
         }
       }
       previous = sample;
       ownPrevious = own;
     }
-    return new Comparison(from, null);
+    return new Comparison(from, previous == null ? 0 : previous.index(), null);
   }
 
   private long floor(long at) {

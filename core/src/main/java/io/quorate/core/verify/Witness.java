@@ -31,15 +31,33 @@ final class Witness {
   private boolean reachable = true;
   private @Nullable Request request;
   private @Nullable Difference difference;
+
+  /** The difference found over an earlier connection. It stands until the peer answers again. */
+  private @Nullable Difference inherited;
+
+  // The parts of the round on which an abstaining peer agrees.
+  private long equalFrom;
+  private long equalTo;
+  private boolean equalDigest;
+
   private long sendNanos;
   private long timeoutNanos;
+
+  /**
+   * Creates the witness of a new connection.
+   *
+   * @param previous the same peer's witness so far; null if there is none
+   */
+  Witness(@Nullable Witness previous) {
+    inherited = previous == null ? null : previous.difference();
+  }
 
   State state() {
     return state;
   }
 
   @Nullable Difference difference() {
-    return difference;
+    return state == State.PENDING ? inherited : difference;
   }
 
   boolean isReachable() {
@@ -60,6 +78,7 @@ final class Witness {
     state = State.PENDING;
     request = null;
     difference = null;
+    inherited = null;
   }
 
   /** Returns the request that is due now, or null. */
@@ -109,7 +128,17 @@ final class Witness {
     } else {
       boolean complete = results.from() <= asked.from() && theirs.exists() == own.exists();
       state = complete ? State.AGREES : State.ABSTAINS;
+      equalFrom = results.from();
+      equalTo = results.to();
+      equalDigest = theirs.exists();
     }
+  }
+
+  /** Returns true if this abstaining peer agrees with this replica where another peer does not. */
+  boolean refutes(Difference other) {
+    return other.inDigest()
+        ? equalDigest
+        : equalFrom <= other.after() && other.through() <= equalTo;
   }
 
   private void ask(Request next, long nowNanos) {
