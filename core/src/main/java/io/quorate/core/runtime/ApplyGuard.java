@@ -69,9 +69,13 @@ final class ApplyGuard {
       return true;
     }
     RoleChange current = role.get();
-    return current.role() != Role.LEADER
-        || current.epoch() != entry.epoch()
-        || verifier.allows(applier.appliedIndex());
+    if (current.role() != Role.LEADER || current.epoch() != entry.epoch()) {
+      return true;
+    }
+    // This process wrote the entry, so a record of the previous run that is still ahead belongs to
+    // a log that was replaced. Waiting for its end would block the leader forever.
+    verifier.replay().abandon();
+    return verifier.allows(applier.appliedIndex());
   }
 
   /**

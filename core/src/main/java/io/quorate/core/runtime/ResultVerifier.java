@@ -4,6 +4,7 @@ package io.quorate.core.runtime;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.protocol.Now;
@@ -17,6 +18,7 @@ import io.quorate.core.verify.ResultHistory;
 import io.quorate.core.verify.ResultRecord;
 import io.quorate.core.verify.VerifyMessage;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -47,6 +49,19 @@ final class ResultVerifier implements Actor {
   private static final long SAVE_EVERY_NANOS = 1_000_000_000;
   private static final long NEVER = Long.MAX_VALUE;
 
+  /**
+   * The replica's settings and connections.
+   *
+   * @param membersRegister whether the members register in an object store
+   */
+  record Setup(
+      NodeId self,
+      boolean enabled,
+      boolean membersRegister,
+      ResultFile file,
+      Supplier<Configuration> voters,
+      BiConsumer<NodeId, VerifyMessage> send) {}
+
   private final boolean enabled;
   private final boolean membersRegister;
   private final int version;
@@ -54,7 +69,7 @@ final class ResultVerifier implements Actor {
   private final ResultFile file;
   private final ReplayCheck replay;
   private final MajorityCheck check;
-  private final GroupWatch group;
+  private final Supplier<Configuration> voters;
   private final Supplier<RoleChange> role;
   private final HaltSwitch halt;
   private final Runnable onChange;
@@ -95,19 +110,36 @@ final class ResultVerifier implements Actor {
       Supplier<RoleChange> role,
       HaltSwitch halt,
       Runnable onChange) {
-    this.enabled = parts.applyOptions().verifyResults();
-    this.membersRegister = parts.backend().needs().objects();
+    this(
+        new Setup(
+            parts.seat().self(),
+            parts.applyOptions().verifyResults(),
+            parts.backend().needs().objects(),
+            new ResultFile(parts.results()),
+            group::latest,
+            (peer, message) -> parts.transport().send(peer, List.of(message))),
+        version,
+        history,
+        role,
+        halt,
+        onChange);
+  }
+
+  ResultVerifier(
+      Setup setup,
+      int version,
+      ResultHistory history,
+      Supplier<RoleChange> role,
+      HaltSwitch halt,
+      Runnable onChange) {
+    this.enabled = setup.enabled();
+    this.membersRegister = setup.membersRegister();
     this.version = version;
     this.history = history;
-    this.file = new ResultFile(parts.results());
+    this.file = setup.file();
     this.replay = new ReplayCheck(history, enabled ? file.load() : null, version);
-    this.check =
-        new MajorityCheck(
-            parts.seat().self(),
-            version,
-            history,
-            (peer, message) -> parts.transport().send(peer, List.of(message)));
-    this.group = group;
+    this.check = new MajorityCheck(setup.self(), version, history, setup.send());
+    this.voters = setup.voters();
     this.role = role;
     this.halt = halt;
     this.onChange = onChange;
@@ -152,11 +184,20 @@ final class ResultVerifier implements Actor {
    * after which the caller is woken.
    */
   boolean allows(long index) {
-    if (!enabled || (index <= allowedIndex && doubt() == null)) {
+    if (isAllowed(index)) {
       return true;
     }
-    submit(nowNanos -> wantedIndex = Math.max(wantedIndex, index));
+    submit(nowNanos -> {
+      wantedIndex = Math.max(wantedIndex, index);
+      if (isAllowed(index)) {
+        onChange.run(); // the verdict came before this actor knew that the caller waits
+      }
+    });
     return false;
+  }
+
+  private boolean isAllowed(long index) {
+    return !enabled || (index <= allowedIndex && doubt() == null);
   }
 
   /**
@@ -238,7 +279,7 @@ final class ResultVerifier implements Actor {
     // With an object store, any replica can run the group alone, and stopped ones stay registered.
     act(
         check.evaluate(
-            membersRegister ? check.reachable() : group.latest(),
+            membersRegister ? check.reachable() : voters.get(),
             role.get().role() == Role.LEADER,
             nowNanos),
         nowNanos);

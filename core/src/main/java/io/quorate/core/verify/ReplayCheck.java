@@ -47,11 +47,14 @@ public final class ReplayCheck {
     return verifiedIndex;
   }
 
-  /** Ends the check if the state that was just restored includes the whole record. */
+  /** Ends the check if the state that was just restored is past the end of the record. */
   public void afterSnapshot() {
     ResultRecord expected = record;
     difference = null;
-    if (expected != null && history.last().slot() >= expected.end().slot()) {
+    Position restored = history.last();
+    if (expected != null
+        && (restored.slot() >= expected.end().slot()
+            || restored.epoch() > expected.end().epoch())) {
       record = null;
     }
   }
@@ -64,10 +67,16 @@ public final class ReplayCheck {
     }
     Position end = expected.end();
     if (entry.epoch() > end.epoch()
+        || entry.lastIndex() > end.index()
         || (entry.slot() == end.slot() && !entry.hash().equals(end.hash()))) {
-      difference = null;
-      record = null;
+      abandon();
     }
+  }
+
+  /** Ends the check, because the record is of another log. */
+  public void abandon() {
+    difference = null;
+    record = null;
   }
 
   /**

@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.ChainHash;
+import org.junit.jupiter.api.Test;
+
+final class ReplayCheckTest {
+  private final TestRun replay = new TestRun();
+
+  private ReplayCheck check(int version) {
+    TestRun first = new TestRun();
+    first.apply(1, 2);
+    first.applyWithDigest(7, 3);
+    return new ReplayCheck(replay.history, first.record(), version);
+  }
+
+  @Test
+  void anEqualReplayIsVerifiedAtTheEndOfTheRecord() {
+    ReplayCheck check = check(1);
+
+    assertThat(check.after(replay.apply(1, 2))).isNull();
+    assertThat(check.isPending()).isTrue();
+    assertThat(check.after(replay.applyWithDigest(7, 3))).isNull();
+    assertThat(check.isPending()).isFalse();
+    assertThat(check.verifiedIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void aDifferenceIsCertainOnlyAtTheEndOfTheRecord() {
+    ReplayCheck check = check(1);
+    Difference expected = new Difference(false, 1, 2, 2);
+
+    assertThat(check.after(replay.apply(1, 9))).isNull();
+    assertThat(check.difference()).isEqualTo(expected);
+    assertThat(check.after(replay.apply(3))).isEqualTo(expected);
+  }
+
+  @Test
+  void digestsAreComparedOnlyWithinOneVersion() {
+    ReplayCheck same = check(1);
+    ReplayCheck newer = check(2);
+    replay.apply(1, 2);
+    var last = replay.applyWithDigest(8, 3);
+
+    assertThat(same.after(last)).isEqualTo(new Difference(true, 2, 3, 7));
+    assertThat(newer.after(last)).isNull();
+  }
+
+  @Test
+  void anotherChainHashEndsTheCheck() {
+    ReplayCheck check = check(1);
+    assertThat(check.after(replay.apply(9))).isNull();
+
+    check.before(replay.next(1, 1));
+
+    assertThat(check.isPending()).isFalse();
+    assertThat(check.difference()).isNull();
+  }
+
+  @Test
+  void anEntryBeyondTheRecordedEpochOrIndexEndsTheCheck() {
+    ReplayCheck byEpoch = check(1);
+    ReplayCheck byIndex = check(1);
+
+    byEpoch.before(replay.next(2, 1));
+    byIndex.before(replay.next(1, 4));
+
+    assertThat(byEpoch.isPending()).isFalse();
+    assertThat(byIndex.isPending()).isFalse();
+  }
+
+  @Test
+  void aSnapshotBeyondTheRecordedSlotOrEpochEndsTheCheck() {
+    replay.history.restart(new Position(1, 1, ChainHash.ROOT, 2, Digest.NONE));
+    assertThat(check(1).isPending()).isTrue();
+    replay.history.restart(new Position(2, 1, ChainHash.ROOT, 3, Digest.NONE));
+    assertThat(check(1).isPending()).isFalse();
+    replay.history.restart(new Position(1, 2, ChainHash.ROOT, 2, Digest.NONE));
+    assertThat(check(1).isPending()).isFalse();
+  }
+}
