@@ -1,0 +1,232 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.session.ExpireSessions;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.session.VersionRows;
+import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.verify.ResultRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests versions, and commands that are skipped, crash, or cannot be decoded. */
+final class ApplierVersionTest {
+  private static final GroupId GROUP = GroupId.of("orders");
+  private static final SessionLimits LIMITS = new SessionLimits(8, 8, 10_000, 100);
+
+  private final TestLog log = new TestLog();
+  private final Answers answers = new Answers();
+  private final List<String> upgrades = new ArrayList<>();
+
+  private final class Machine implements StateMachine {
+    private final int version;
+
+    Machine(int version) {
+      this.version = version;
+    }
+
+    @Override
+    public int version() {
+      return version;
+    }
+
+    @Override
+    public int snapshotVersion() {
+      return 1;
+    }
+
+    @Override
+    public void upgrade(int fromVersion, ApplyContext context) {
+      if (context.version() == 13) {
+        throw new IllegalStateException("no migration");
+      }
+      upgrades.add(fromVersion + " to " + context.version() + " at " + context.index());
+    }
+
+    @Override
+    public int requiredVersion(byte[] command) {
+      if (new String(command, UTF_8).equals("garbage")) {
+        throw new IllegalArgumentException("unknown type");
+      }
+      return 1;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return switch (new String(command, UTF_8)) {
+        case "garbage", "fail" -> throw new IllegalArgumentException("in version " + version);
+        case "crash" -> throw new StackOverflowError();
+        default -> ("v" + context.version()).getBytes(UTF_8);
+      };
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in, int format) {}
+  }
+
+  private Applier applier(int version, CommandId... skipped) {
+    ApplyOptions options = new ApplyOptions(true, true, Duration.ofSeconds(1), List.of(skipped));
+    return new Applier(GROUP, new Machine(version), LIMITS, options);
+  }
+
+  private TestLog activate(int version) {
+    return log.add(CommandKind.OPEN_SESSION, 0, 0, 0, VersionRows.proposal(version));
+  }
+
+  @Test
+  void aVersionIsActiveFromItsCommandOn() {
+    Applier applier = applier(3);
+    log.plain("a");
+    activate(3).plain("a");
+
+    applier.apply(log.seal(), answers);
+
+    assertThat(answers.lines).startsWith("1@1 v1").endsWith("3@1 v3");
+    assertThat(upgrades).containsExactly("1 to 3 at 2");
+    assertThat(applier.sessions()).isZero();
+  }
+
+  @Test
+  void aVersionIsNeitherActivatedTwiceNorLowered() {
+    Applier applier = applier(3);
+    activate(3);
+    activate(3);
+    activate(2).add(CommandKind.CLOSE_SESSION, 1, 0, 0, new byte[0]);
+    applier.apply(log.seal(), null);
+    log.timeNanos += Duration.ofDays(36_500).toNanos();
+    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
+    applier.apply(log.seal(), null);
+
+    assertThat(applier.version()).isEqualTo(3);
+    assertThat(applier.hasSession(1)).isTrue();
+    assertThat(upgrades).containsExactly("1 to 3 at 1");
+  }
+
+  @Test
+  void olderCodeStopsAtTheActivation() {
+    Entry entry = activate(2).plain("a").seal();
+
+    assertThatThrownBy(() -> applier(1).apply(entry, answers))
+        .isInstanceOf(CannotApply.class)
+        .hasMessageContaining("Start this replica with version 2 or later");
+    assertThat(answers.lines).isEmpty();
+  }
+
+  @Test
+  void aFailedMigrationStopsTheReplica() {
+    Entry entry = activate(13).seal();
+
+    assertThatThrownBy(() -> applier(13).apply(entry, null))
+        .isInstanceOf(CannotApply.class)
+        .hasMessageContaining("the upgrade from version 1 to 13 at command 1 failed");
+  }
+
+  @Test
+  void aSnapshotKeepsTheActiveVersion() throws IOException {
+    Applier writer = applier(2);
+    writer.apply(activate(2).seal(), null);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    SnapshotRef ref;
+    try (Capture capture = writer.capture()) {
+      ref = capture.draft("id");
+      capture.writeTo(out);
+    }
+    Applier restored = applier(2);
+
+    restored.restore(ref, new ByteArrayInputStream(out.toByteArray()));
+
+    assertThat(restored.version()).isEqualTo(2);
+    assertThat(upgrades).hasSize(1);
+    assertThatThrownBy(() -> applier(1).restore(ref, new ByteArrayInputStream(out.toByteArray())))
+        .isInstanceOf(SnapshotMismatch.class)
+        .hasMessageContaining("supports only version 1");
+  }
+
+  @Test
+  void aCrashNamesTheIdThatSkipsTheCommand() {
+    Entry entry = log.plain("a").plain("crash").plain("a").seal();
+    CommandId id = CommandId.of(2, "crash".getBytes(UTF_8));
+
+    assertThatThrownBy(() -> applier(1).apply(entry, null))
+        .isInstanceOf(CannotApply.class)
+        .hasMessageContaining("command 2 (no session, 5 bytes) crashed")
+        .hasMessageContaining("admin skip " + id);
+
+    applier(1, id).apply(entry, answers);
+    assertThat(answers.lines)
+        .containsExactly(
+            "1@1 v1",
+            "COMMAND_FAILED an operator skipped this command with state-machine.skip",
+            "3@1 v1");
+  }
+
+  @Test
+  void anIdWithAnotherChecksumSkipsNothing() {
+    applier(1, CommandId.of(1, "b".getBytes(UTF_8))).apply(log.plain("a").seal(), answers);
+
+    assertThat(answers.lines).containsExactly("1@1 v1");
+  }
+
+  @Test
+  void aValidatedCommandThatCannotBeDecodedStopsTheReplica() {
+    Entry entry = log.plain("garbage").seal();
+
+    assertThatThrownBy(() -> applier(1).apply(entry, null))
+        .isInstanceOf(CannotApply.class)
+        .hasMessageContaining("this code cannot decode command 1");
+  }
+
+  @Test
+  void garbageThatAnEarlierReleaseLoggedOnlyFails() {
+    byte[] frame = log.plain("garbage").plain("a").seal().frame().clone();
+    frame[Entry.HEADER_BYTES + 1] = 0; // earlier releases do not mark a record as validated
+    Entry entry = Entry.seal(frame, EntryKind.COMMANDS, 1, 1, 1, 2, 0, ChainHash.ROOT);
+
+    applier(1).apply(entry, answers);
+
+    assertThat(answers.lines)
+        .containsExactly(
+            "COMMAND_FAILED java.lang.IllegalArgumentException: in version 1", "2@1 v1");
+  }
+
+  @Test
+  void exceptionTextsAreNotCompared() {
+    Entry entry = log.plain("fail").seal();
+    Applier first = applier(1);
+    Applier second = applier(2);
+    Applier succeeding = applier(1);
+    first.apply(entry, null);
+    second.apply(entry, null);
+    succeeding.apply(new TestLog().plain("a").seal(), null);
+
+    ResultRecord record = ResultRecord.of(first.history(), first.history().last(), 1);
+
+    assertThat(record.differenceFrom(second.history(), 2)).isNull();
+    assertThat(record.differenceFrom(succeeding.history(), 1)).isNotNull();
+  }
+}

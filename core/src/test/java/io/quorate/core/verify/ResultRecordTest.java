@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.ChainHash;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ResultRecordTest {
+  private static final Position END =
+      new Position(2, 3, new ChainHash(4, 5), 6, new Digest(1, 4, -7));
+  private static final ResultRecord RECORD =
+      new ResultRecord(8, END, List.of(new Sample(0, 0), new Sample(6, -9)));
+
+  @Test
+  void survivesEncoding() {
+    assertThat(RECORD.encode()).asString(StandardCharsets.ISO_8859_1).startsWith("results1");
+    assertThat(ResultRecord.decode(RECORD.encode())).isEqualTo(RECORD);
+  }
+
+  @Test
+  void damagedAndTruncatedBytesAreIgnored() {
+    for (int i = 0; i < RECORD.encode().length; i++) {
+      byte[] bytes = RECORD.encode();
+      assertThat(ResultRecord.decode(Arrays.copyOf(bytes, i))).isNull();
+      bytes[i] = (byte) ~bytes[i];
+      assertThat(ResultRecord.decode(bytes)).isNull();
+    }
+  }
+
+  /** Earlier releases read a payload of up to 76 bytes as a digest, and ignore a longer one. */
+  @Test
+  void isTooLongToBeMistakenForADigest() {
+    assertThat(new ResultRecord(1, END, List.of()).encode()).hasSizeGreaterThan(76);
+  }
+}

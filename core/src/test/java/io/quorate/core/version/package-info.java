@@ -1,0 +1,7 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+/** Tests of the package. */
+@NullMarked
+package io.quorate.core.version;
+
+import org.jspecify.annotations.NullMarked;
