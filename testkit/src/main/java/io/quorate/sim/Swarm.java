@@ -73,7 +73,7 @@ final class Swarm {
    * The plan of a seed.
    *
    * @param faults {@code swarm}: some families, as drawn; {@code none}; or families joined by
-   *     commas
+   *     commas, which may include {@code swarm}
    */
   static SimPlan draw(long seed, long timeNanos, String faults, Ground ground) {
     return draw(seed, timeNanos, faults, ground, 0);
@@ -91,7 +91,9 @@ final class Swarm {
     int dice = random.below(10);
     int drawnNodes = dice == 0 ? 1 : dice < 8 ? 3 : 5;
     int nodes = size == 0 ? drawnNodes : size;
-    boolean noise = faults.equals("swarm") || faults.contains("loss");
+    List<String> named = List.of(faults.split(","));
+    boolean swarm = named.contains("swarm");
+    boolean noise = swarm || faults.contains("loss");
     ClusterOptions cluster =
         cluster(root.child("cluster"), nodes, noise).withStore(store(root.child("store")));
     boolean slow = ground == Ground.STORE || ground == Ground.ALL;
@@ -109,7 +111,7 @@ final class Swarm {
       SimRandom own = root.child("family/" + family);
       boolean lot = own.chance(0.4);
       long gap = own.logBetween(400 * MILLI, 20_000 * MILLI);
-      boolean struck = faults.equals("swarm") ? lot : List.of(faults.split(",")).contains(family);
+      boolean struck = named.contains(family) || (swarm && lot && !family.equals(FaultFamilies.UPGRADE));
       if (struck) {
         if (family.equals("log-rot")) {
           cluster = cluster.withLimits(scrubbed(cluster.limits(), root.child("scrub")));
@@ -160,16 +162,17 @@ final class Swarm {
       families.addAll(FaultFamilies.REPAIRED);
       families.addAll(FaultFamilies.CHANGING);
     }
+    families.add(FaultFamilies.UPGRADE);
     return families;
   }
 
   private static void checkFaults(String faults, Ground ground) {
-    if (faults.equals("swarm") || faults.equals("none")) {
+    if (faults.equals("none")) {
       return;
     }
     List<String> families = families(ground);
     for (String family : faults.split(",")) {
-      if (!families.contains(family)) {
+      if (!family.equals("swarm") && !families.contains(family)) {
         throw new IllegalArgumentException(
             "fault family \"" + family + "\" is unknown; say swarm, none, or some of " + families);
       }

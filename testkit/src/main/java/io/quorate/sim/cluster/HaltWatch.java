@@ -55,7 +55,7 @@ final class HaltWatch implements Observer {
   @Override
   public void onHalt(String reason) {
     tell("halted: " + reason);
-    if (!node.mayHalt() && world.failure() == null) {
+    if (!node.redeployIfTooOld(reason) && !node.mayHalt() && world.failure() == null) {
       failSoon("halted for no reason of ours: " + reason);
     }
     node.restartSoon();

@@ -42,6 +42,7 @@ public final class SimCluster {
   private final SimNetwork network;
   private final @Nullable SimBucket bucket;
   private final Oracle oracle;
+  private final Deployments deployments;
   private final UnevenSettings settings = new UnevenSettings();
   private final List<NodeId> members = new ArrayList<>();
   private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
@@ -78,6 +79,7 @@ public final class SimCluster {
                 isMember(from) && isMember(to) ? options.peerLink() : options.clientLink());
     bucket = backend.traits().sharedStore() ? newBucket() : null;
     oracle = new Oracle(world, backend.traits(), disks);
+    deployments = new Deployments(world, this::nodes);
     oracle.tellBy(protocolInvariants);
     disks.forEach((id, disk) -> nodes.put(id, new SimNode(this, id, disk, newClock(id.value()))));
   }
@@ -130,6 +132,11 @@ public final class SimCluster {
   /** Returns the settings that differ between replicas. */
   public UnevenSettings settings() {
     return settings;
+  }
+
+  /** Returns the versions of the state machine that are installed. */
+  public Deployments deployments() {
+    return deployments;
   }
 
   /** The links. */

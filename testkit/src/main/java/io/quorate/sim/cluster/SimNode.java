@@ -75,6 +75,9 @@ public final class SimNode implements VirtualHost.Machine {
   private boolean ioGoesOn;
   private boolean dead;
   private boolean mayHalt;
+  private boolean staysHalted;
+  private ApplyOptions applyOptions = ApplyOptions.DEFAULT;
+  private int codeVersion;
   private boolean rolledBack;
   private boolean gone;
   private @Nullable Membership members;
@@ -195,6 +198,7 @@ public final class SimNode implements VirtualHost.Machine {
     members = ownMembers;
     StateMachine machine = cluster.newStateMachine(id);
     stateMachine = machine;
+    codeVersion = cluster.deployments().versionOf(id);
     SimTransport ownTransport =
         new SimTransport(
             world,
@@ -235,7 +239,7 @@ public final class SimNode implements VirtualHost.Machine {
             ownMembers,
             effects(ownPower),
             null,
-            ApplyOptions.DEFAULT,
+            applyOptions,
             disk.results());
     try {
       replica = Replica.start(parts);
@@ -244,6 +248,10 @@ public final class SimNode implements VirtualHost.Machine {
       world.coverage().hit("disk.start refused");
       world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + fault.getMessage(), 0);
       forget();
+      if (redeployIfTooOld(String.valueOf(fault.getMessage()))) {
+        world.after(1 + random.exponential(RESTART_MEAN_NANOS), this::start);
+        return;
+      }
       dead = true;
       if (!cluster.isExpendable(id)) {
         world.fail(id + " cannot start on an undamaged disk: " + fault.getMessage());
@@ -487,6 +495,32 @@ public final class SimNode implements VirtualHost.Machine {
     mayHalt = true;
   }
 
+  /** Allows a halt, after which the process stays as it is instead of being restarted. */
+  public void expectHaltWithoutRestart() {
+    mayHalt = true;
+    staysHalted = true;
+  }
+
+  /** Returns why the running replica has halted; null if it has not, or if none runs. */
+  public @Nullable String haltReason() {
+    Replica running = replica;
+    return running == null ? null : running.haltReason();
+  }
+
+  /** Sets the {@code state-machine} settings. They take effect at the replica's next start. */
+  public void useApplyOptions(ApplyOptions options) {
+    applyOptions = options;
+  }
+
+  /** Installs the newest code and returns true if the replica stopped because its own is too old. */
+  boolean redeployIfTooOld(String reason) {
+    boolean tooOld = cluster.deployments().isTooOld(codeVersion, reason);
+    if (tooOld) {
+      cluster.deployments().redeploy(id);
+    }
+    return tooOld;
+  }
+
   private void forget() {
     power.kill();
     VirtualHost running = host;
@@ -664,7 +698,7 @@ public final class SimNode implements VirtualHost.Machine {
     world.after(
         1 + random.exponential(RESTART_MEAN_NANOS),
         () -> {
-          if (incarnation == halted && replica != null) {
+          if (incarnation == halted && replica != null && !staysHalted) {
             end();
             start();
           }

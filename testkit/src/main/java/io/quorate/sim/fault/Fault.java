@@ -172,6 +172,10 @@ public record Fault(
       throw new IllegalArgumentException(
           "\"" + line + "\": the drift must be between -250000 and 250000 parts per million");
     }
+    if (kind == FaultKind.DEPLOY && (amount < 1 || amount > Integer.MAX_VALUE)) {
+      throw new IllegalArgumentException(
+          "\"" + line + "\" must name a positive version, as in: at 2s deploy n1 by 2 for 100ms");
+    }
     return new Fault(kind, atNanos, place, other, amount, duration, when, "");
   }
 

@@ -63,6 +63,9 @@ public final class FaultFamilies {
   /** Families that only concern protocols whose members may change. */
   public static final List<String> CHANGING = List.of("members");
 
+  /** The family that {@code swarm} does not draw: it must be named, as in {@code swarm,upgrade}. */
+  public static final String UPGRADE = "upgrade";
+
   private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
 
   private static final long SECOND = 1_000_000_000;
@@ -84,6 +87,9 @@ public final class FaultFamilies {
   public static List<Fault> draw(
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
     SimRandom random = seed.child("faults/" + family);
+    if (family.equals(UPGRADE)) {
+      return Rollouts.draw(random, nodes, meanGapNanos, untilNanos);
+    }
     List<Fault> faults = new ArrayList<>();
     long at = 300_000_000 + random.exponential(meanGapNanos);
     while (at < untilNanos) {

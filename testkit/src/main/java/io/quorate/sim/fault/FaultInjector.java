@@ -103,6 +103,7 @@ public final class FaultInjector {
     switch (fault.kind()) {
       case CRASH, CRASH_WITHIN, RESTART, PAUSE -> life(fault);
       case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, MUTE, DEAFEN, CUT_CLIENT -> cut(fault);
+      case DEPLOY -> each(fault.place(), node -> deploy(fault, node));
       case FLAP -> flap(fault, world.now() + fault.forNanos());
       case CLOG -> {
         Link link = cluster.network().link(name(fault.place()), name(fault.other()));
@@ -305,6 +306,13 @@ public final class FaultInjector {
 
   private void breakConnections(Fault fault, SimNode node) {
     node.breakConnections(world.random("reset/" + node.id() + "/" + fault.atNanos()));
+  }
+
+  private void deploy(Fault fault, SimNode node) {
+    node.crash();
+    breakConnections(fault, node);
+    cluster.deployments().install(node.id(), (int) fault.amount());
+    later(fault, node::start);
   }
 
   private void life(Fault fault) {

@@ -144,7 +144,9 @@ public enum FaultKind {
   /** The clocks of a replica run fast by {@code amount} millionths, or slow if it is negative. */
   DRIFT("drift", "drift"),
   /** Replicas of another group with the same names connect; {@code amount} is its seed. */
-  OTHER_GROUP("other-group", "other-group");
+  OTHER_GROUP("other-group", "other-group"),
+  /** Stops a replica; it restarts with version {@code amount} of the state machine. */
+  DEPLOY("deploy", "upgrade");
 
   private final String word;
   private final String family;
@@ -167,7 +169,7 @@ public enum FaultKind {
   /** Returns true if the fault stays active for its duration, false if it is a single event. */
   public boolean lasts() {
     return switch (this) {
-      case CRASH, PAUSE, WIPE, STALL_DISK, FILL_DISK -> true;
+      case CRASH, DEPLOY, PAUSE, WIPE, STALL_DISK, FILL_DISK -> true;
       case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, CUT_CLIENT, MUTE, DEAFEN, FLAP -> true;
       case CLOG, HOLD_UP, SLOW, LOSE, DROP_KIND, DELAY, ELECTION_STORM -> true;
       case STORE_OUTAGE, STORE_CUT, STORE_SLOW, STORE_THROTTLE, STORE_ERROR, STORE_LOSE -> true;
@@ -214,7 +216,7 @@ public enum FaultKind {
       case CRASH_WITHIN, PAUSE, LOSE, ROT, LOSE_TAIL, LOSE_MARKER, ROLL_BACK -> true;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT, STORE_HOLD -> true;
       case ROT_ENTRY, ROT_HEADER, MISDIRECT, CHANGE_MEMBERS, DROP, DELAY -> true;
-      case ELECTION_STORM, DRIFT, OTHER_GROUP -> true;
+      case ELECTION_STORM, DRIFT, OTHER_GROUP, DEPLOY -> true;
       default -> false;
     };
   }

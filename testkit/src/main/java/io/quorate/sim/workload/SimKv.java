@@ -12,12 +12,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registers by number, and the memory of every operation applied: whether one was applied twice
  * shows in the replicated state itself, across snapshots and restarts.
+ *
+ * <p>From version 2 on, each upgrade changes a salt that is part of results, digest and snapshots.
+ * A migration that is missed, repeated or run at another index therefore changes all three.
  */
 public final class SimKv implements StateMachine {
 
@@ -34,6 +39,12 @@ public final class SimKv implements StateMachine {
     /** Reports the epoch in which a command was applied. */
     default void onEpoch(long index, KvCommand command, long epoch) {}
 
+    /** Reports a migration of the state. */
+    default void onUpgrade(NodeId node, long index, int from, int to) {}
+
+    /** Reports the versions of the code, the state and the context of a command. */
+    default void onVersions(NodeId node, long index, int code, int state, int given) {}
+
     /** The state was replaced by that of a snapshot. */
     void onRestored(NodeId node, long index, long digest);
 
@@ -48,6 +59,9 @@ public final class SimKv implements StateMachine {
 
   private final NodeId node;
   private final Watcher watcher;
+  private final int codeVersion;
+  private int stateVersion = 1;
+  private long salt;
   private TreeMap<Integer, Long> values = new TreeMap<>();
   private TreeSet<Long> applied = new TreeSet<>();
   private long lastIndex;
@@ -55,12 +69,18 @@ public final class SimKv implements StateMachine {
 
   /** The empty state on one replica. */
   SimKv(NodeId node, Watcher watcher) {
+    this(node, watcher, 1);
+  }
+
+  /** Creates the empty state for code that supports the versions up to {@code codeVersion}. */
+  SimKv(NodeId node, Watcher watcher, int codeVersion) {
+    this.codeVersion = codeVersion;
     this.node = node;
     this.watcher = watcher;
   }
 
   /** The empty state, for a copy of a replica's that nobody watches. */
-  static SimKv unwatched(NodeId node) {
+  static SimKv unwatched(NodeId node, int codeVersion) {
     return new SimKv(
         node,
         new Watcher() {
@@ -75,7 +95,8 @@ public final class SimKv implements StateMachine {
 
           @Override
           public void onRestored(NodeId at, long index, long digest) {}
-        });
+        },
+        codeVersion);
   }
 
   @Override
@@ -84,7 +105,30 @@ public final class SimKv implements StateMachine {
   }
 
   @Override
+  public int version() {
+    return codeVersion;
+  }
+
+  @Override
+  public int snapshotVersion() {
+    return stateVersion;
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    watcher.onUpgrade(node, context.index(), fromVersion, context.version());
+    salt = 31 * (31 * salt + context.index()) + fromVersion;
+    stateVersion = context.version();
+  }
+
+  @Override
+  public byte @Nullable [] digest() {
+    return stateVersion == 1 ? null : append(new byte[0], digest ^ salt);
+  }
+
+  @Override
   public byte[] apply(byte[] command, ApplyContext context) {
+    watcher.onVersions(node, context.index(), codeVersion, stateVersion, context.version());
     KvCommand decoded = KvCommand.decode(command);
     boolean repeated = decoded.once() && !applied.add(decoded.id());
     lastIndex = context.index();
@@ -94,6 +138,9 @@ public final class SimKv implements StateMachine {
     mix(context.timeNanos());
     mix(context.epoch());
     mix(random);
+    if (context.version() > 1) {
+      mix(salt);
+    }
     boolean ok = true;
     long before = values.getOrDefault(decoded.key(), 0L);
     long value = before;
@@ -124,7 +171,13 @@ public final class SimKv implements StateMachine {
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
     }
-    return answer.encode();
+    return context.version() == 1 ? answer.encode() : append(answer.encode(), salt);
+  }
+
+  private static byte[] append(byte[] bytes, long value) {
+    byte[] longer = Arrays.copyOf(bytes, bytes.length + Long.BYTES);
+    Bytes.putLong(longer, bytes.length, value);
+    return longer;
   }
 
   private void run(KvCommand command, ApplyContext context) {
@@ -166,7 +219,7 @@ public final class SimKv implements StateMachine {
 
   @Override
   public SnapshotSource capture() {
-    byte[] state = encode();
+    byte[] state = stateVersion == 1 ? encode() : append(encode(), salt);
     return (OutputStream out) -> out.write(state);
   }
 
@@ -204,6 +257,12 @@ public final class SimKv implements StateMachine {
     for (int i = Bytes.getInt(state, 20); i > 0; i--) {
       applied.add(Bytes.getLong(state, at));
       at += 8;
+    }
+    stateVersion = version;
+    salt = 0;
+    if (version > 1) {
+      salt = Bytes.getLong(state, at);
+      at += Long.BYTES;
     }
     if (at != state.length) {
       throw new IOException("state of " + state.length + " bytes ends at " + at);

@@ -56,8 +56,9 @@ public final class Workload implements Work {
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    SimKv machine = new SimKv(node, new LateLedger());
-    return audit ? new DeterminismAudit(machine, () -> SimKv.unwatched(node)) : machine;
+    int version = cluster == null ? 1 : cluster.deployments().versionOf(node);
+    SimKv machine = new SimKv(node, new LateLedger(), version);
+    return audit ? new DeterminismAudit(machine, () -> SimKv.unwatched(node, version)) : machine;
   }
 
   @Override
@@ -265,6 +266,16 @@ public final class Workload implements Work {
     @Override
     public void onEpoch(long index, KvCommand command, long epoch) {
       ledger().onEpoch(index, command, epoch);
+    }
+
+    @Override
+    public void onUpgrade(NodeId node, long index, int from, int to) {
+      Objects.requireNonNull(cluster).deployments().onUpgrade(node, index, from, to);
+    }
+
+    @Override
+    public void onVersions(NodeId node, long index, int code, int state, int given) {
+      Objects.requireNonNull(cluster).deployments().onApply(node, index, code, state, given);
     }
 
     @Override
