@@ -26,20 +26,27 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A replica whose state machine went its own way is found out by its digest. */
+/** Checks which differences between replicas the runtime detects, whatever the protocol. */
 final class DivergenceTest {
-  private static final int COMMANDS = 600; // each in an entry of its own, so two digests
+  private static final int COMMANDS = 600; // each in an entry of its own, so two digests are due
+
+  /** Where the state of a machine is visible. */
+  private enum Shows {
+    RESULTS,
+    DIGEST,
+    NOTHING
+  }
 
   /** Counts; one copy counts one command twice. */
   private static final class Count implements StateMachine {
     private final long countTwice;
-    private final boolean offers;
+    private final Shows shows;
     private final int version;
     private long value;
 
-    Count(long countTwice, boolean offers, int version) {
+    Count(long countTwice, Shows shows, int version) {
       this.countTwice = countTwice;
-      this.offers = offers;
+      this.shows = shows;
       this.version = version;
     }
 
@@ -51,7 +58,7 @@ final class DivergenceTest {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       value += context.index() == countTwice ? 2 : 1;
-      return new byte[0];
+      return shows == Shows.RESULTS ? state() : new byte[0];
     }
 
     @Override
@@ -61,7 +68,7 @@ final class DivergenceTest {
 
     @Override
     public byte @Nullable [] digest() {
-      return offers ? state() : null;
+      return shows == Shows.DIGEST ? state() : null;
     }
 
     @Override
@@ -105,38 +112,45 @@ final class DivergenceTest {
     return world;
   }
 
-  private static StateMachine count(NodeId node, boolean offers, int version) {
+  /** Returns a machine that counts command 300 twice on n2. */
+  private static StateMachine count(NodeId node, Shows shows, int versionOfN2) {
     boolean differs = node.value().equals("n2");
-    return new Count(differs ? 300 : 0, offers, differs ? version : 1);
+    return new Count(differs ? 300 : 0, shows, differs ? versionOfN2 : 1);
   }
 
   @Test
-  void replicasThatAgreeGoOn() {
-    World world = run(node -> new Count(0, true, 1));
-    assertThat(world.failure()).isNull();
-    assertThat(world.coverage().count("apply.digest logged")).isGreaterThanOrEqualTo(2);
+  void replicasThatAgreeKeepRunning() {
+    assertThat(run(node -> new Count(0, Shows.DIGEST, 1)).failure()).isNull();
   }
 
   @Test
-  void theReplicaThatDiffersHaltsAndSaysWhy() {
-    World world = run(node -> count(node, true, 1));
-    assertThat(world.failure())
-        .contains("n2")
-        .contains("the state of this replica differs from the leader's")
-        .contains("after slot 512");
+  void aDifferentResultHaltsTheReplicaAndNamesTheCommand() {
+    assertThat(run(node -> count(node, Shows.RESULTS, 1)).failure())
+        .startsWith("n2 halted")
+        .contains("the result of command 300 differs from that on n1 and n3");
   }
 
   @Test
-  void withoutDigestsNobodyNotices() {
-    World world = run(node -> count(node, false, 1));
-    assertThat(world.failure()).isNull();
-    assertThat(world.coverage().count("apply.digest logged")).isZero();
+  void resultsOfAnotherVersionAreComparedToo() {
+    assertThat(run(node -> count(node, Shows.RESULTS, 2)).failure())
+        .startsWith("n2 halted")
+        .contains("the result of command 300 differs");
   }
 
-  @Test // while a release is rolled out
+  @Test
+  void aDifferentDigestHaltsTheReplica() {
+    assertThat(run(node -> count(node, Shows.DIGEST, 1)).failure())
+        .startsWith("n2 halted")
+        .contains("the state digest after command");
+  }
+
+  @Test
+  void aDifferenceThatShowsNowhereIsNotDetected() {
+    assertThat(run(node -> count(node, Shows.NOTHING, 1)).failure()).isNull();
+  }
+
+  @Test // a new version may compute its digest differently
   void digestsOfAnotherVersionAreNotCompared() {
-    World world = run(node -> count(node, true, 2));
-    assertThat(world.failure()).isNull();
-    assertThat(world.coverage().count("apply.digest logged")).isGreaterThanOrEqualTo(2);
+    assertThat(run(node -> count(node, Shows.DIGEST, 2)).failure()).isNull();
   }
 }

@@ -1,0 +1,238 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import static io.quorate.sim.contract.SumGroup.reportOf;
+import static io.quorate.sim.contract.SumMachine.TRIGGER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.Receipt;
+import io.quorate.api.error.CommandFailed;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.CommandId;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.verify.Digest;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.SumMachine.Code;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks how a group handles a state machine that diverges, crashes or is upgraded. Each test
+ * starts with three replicas and a sum of 1. A halt that a test does not expect fails it.
+ */
+public interface DivergenceContract {
+  /** Returns the backend under test. */
+  SimBackend backend();
+
+  @Test
+  default void aFollowerThatThrowsHaltsAloneAndRecoversAfterARestart() {
+    SumGroup group = new SumGroup(backend());
+    SimNode broken = group.follower(0);
+    group.breakReplica(broken, Code.THROWS);
+    long index = group.add(TRIGGER);
+    group.add(1);
+    assertThat(group.awaitHalt(broken)).contains("diverged: the result of command " + index + " ");
+    group.add(1);
+    assertThat(group.read()).isEqualTo(10);
+    group.deploy(broken, Code.VERSION_1);
+    group.awaitHealthy(10);
+  }
+
+  @Test
+  default void aLeaderThatThrowsHaltsAlone() {
+    SumGroup group = new SumGroup(backend());
+    SimNode broken = group.leader();
+    long index = reportOf(broken).appliedIndex() + 1;
+    group.breakReplica(broken, Code.THROWS);
+    assertThat(group.await(group.submit(new byte[] {TRIGGER}))).isCompletedExceptionally();
+    assertThat(group.awaitHalt(broken)).contains("diverged: the result of command " + index + " ");
+    group.add(1);
+    assertThat(group.leader()).isNotSameAs(broken);
+    assertThat(group.read()).isEqualTo(9);
+    group.deploy(broken, Code.VERSION_1);
+    group.awaitHealthy(9);
+  }
+
+  @Test
+  default void aDivergedReplicaWritesNoSnapshot() {
+    SumGroup group = new SumGroup(backend());
+    SimNode broken = group.leader();
+    group.breakReplica(broken, Code.CHANGED_RULE);
+    group.add(TRIGGER);
+    broken.order(new AdminCommand.TakeSnapshot());
+    group.awaitHalt(broken);
+    group.run(Duration.ofSeconds(6));
+    assertThat(broken.disk().snapshotSlots()).as("snapshots of the wrong state").isEmpty();
+    group.deploy(broken, Code.VERSION_1);
+    group.awaitHealthy(8);
+  }
+
+  @Test
+  default void aDivergedReplicaDoesNotServeAsLeader() {
+    SumGroup group = new SumGroup(backend());
+    SimNode leader = group.leader();
+    SimNode broken = group.follower(0);
+    group.breakReplica(broken, Code.CHANGED_RULE);
+    group.add(TRIGGER);
+    leader.order(new AdminCommand.TransferLeadership(broken.id()));
+    group.until("it leads or halts", () -> broken.isLeader() || !broken.isLive());
+    assertThat(group.read()).as("the sum that a client reads").isEqualTo(8);
+    assertThat(group.awaitHalt(broken)).contains("diverged");
+  }
+
+  @Test
+  default void aDigestRevealsADifferenceThatResultsHide() {
+    SumGroup group = new SumGroup(backend());
+    SimNode broken = group.follower(0);
+    group.breakReplica(broken, Code.HIDDEN_STATE);
+    group.add(TRIGGER);
+    while (group.leader().commitSlot() <= Digest.EVERY_SLOTS) {
+      group.add(0);
+    }
+    assertThat(group.awaitHalt(broken)).contains("diverged: the state digest after command");
+    assertThat(group.read()).isEqualTo(8);
+  }
+
+  @Test
+  default void aChangedRuleStopsTheReplayAndThePreviousCodeStillWorks() {
+    SumGroup group = new SumGroup(backend());
+    long index = group.add(TRIGGER);
+    group.run(Duration.ofSeconds(2));
+    SimNode first = group.follower(0);
+    first.expectHaltWithoutRestart();
+    group.deploy(first, Code.CHANGED_RULE);
+    assertThat(group.awaitHalt(first))
+        .contains("already answered", "command " + index, "context.version()");
+    group.add(1);
+    group.deploy(first, Code.VERSION_1);
+    group.awaitHealthy(9);
+  }
+
+  @Test
+  default void theLeaderRejectsACommandThatItCannotDecode() {
+    SumGroup group = new SumGroup(backend());
+    CompletableFuture<Receipt> garbage = group.await(group.submit(new byte[] {1, 2, 3}));
+    assertThatThrownBy(garbage::join)
+        .cause()
+        .hasMessageContaining("cannot be decoded")
+        .isInstanceOfSatisfying(
+            ConsensusException.class,
+            e -> assertThat(e.outcome()).isEqualTo(ConsensusException.Outcome.NOT_APPLIED));
+    group.add(1);
+    group.awaitHealthy(2);
+  }
+
+  @Test
+  default void aReplicaStopsAtALoggedCommandThatItCannotDecode() {
+    SumGroup group = new SumGroup(backend());
+    SimNode old = group.follower(0);
+    group.breakReplica(old, Code.CANNOT_DECODE);
+    long index = group.add(TRIGGER);
+    assertThat(group.awaitHalt(old)).contains("cannot decode command " + index + " ");
+    assertThat(reportOf(old).appliedIndex()).isLessThan(index);
+    group.deploy(old, Code.VERSION_1);
+    group.awaitHealthy(8);
+  }
+
+  @Test
+  default void twoReplicasInDisputeAreSuspendedUntilTheThirdReturns() {
+    SumGroup group = new SumGroup(backend());
+    SimNode correct = group.leader();
+    SimNode broken = group.follower(0);
+    SimNode absent = group.follower(1);
+    group.stop(absent);
+    group.breakReplica(broken, Code.THROWS);
+    group.add(TRIGGER);
+    group.until("both are suspended", () -> isSuspended(correct) && isSuspended(broken));
+    CompletableFuture<byte[]> read = group.startRead();
+    group.run(Duration.ofSeconds(3));
+    assertThat(read).isNotCompleted();
+    assertThat(List.of(correct, broken)).allMatch(SimNode::isLive);
+    absent.start();
+    assertThat(group.awaitHalt(broken)).contains("diverged");
+    group.until("the correct replica resumes", () -> !isSuspended(correct));
+    group.add(1);
+    assertThat(group.read()).isEqualTo(9);
+  }
+
+  @Test
+  default void aCommandThatCrashesAllReplicasCanBeSkipped() {
+    SumGroup group = new SumGroup(backend(), Code.CRASHES, ApplyOptions.DEFAULT);
+    SimNode leader = group.leader();
+    byte[] command = {TRIGGER};
+    CommandId id = CommandId.of(reportOf(leader).appliedIndex() + 1, command);
+    group.nodes().forEach(SimNode::expectHaltWithoutRestart);
+    CompletableFuture<Receipt> call = group.submit(command);
+    assertThat(group.awaitHalt(leader))
+        .contains("command " + id.index() + " (session ", "StackOverflowError", "skip " + id);
+    for (SimNode node : group.nodes()) {
+      group.stop(node);
+      node.useApplyOptions(new ApplyOptions(true, true, Duration.ofSeconds(30), List.of(id)));
+    }
+    group.nodes().forEach(SimNode::start);
+    assertThatThrownBy(group.await(call)::join)
+        .cause()
+        .isInstanceOf(CommandFailed.class)
+        .hasMessageContaining("skipped");
+    group.add(1);
+    group.awaitHealthy(2);
+  }
+
+  @Test
+  default void aVersionIsActivatedOnceAllVotersSupportIt() {
+    SumGroup group = new SumGroup(backend());
+    for (SimNode node : group.nodes()) {
+      group.add(1);
+      group.deploy(node, Code.VERSION_2);
+    }
+    SimNode last = group.nodes().getLast();
+    group.until("version 2 is active", () -> activeVersion(last) == 2);
+    group.add(1);
+    group.awaitHealthy(14);
+  }
+
+  @Test
+  default void aManualUpgradeKeepsARollbackPossible() {
+    ApplyOptions manual = new ApplyOptions(false, true, Duration.ofSeconds(30), List.of());
+    SumGroup group = new SumGroup(backend(), Code.VERSION_1, manual);
+    group.nodes().forEach(node -> group.deploy(node, Code.VERSION_2));
+    group.add(1);
+    SimNode rolledBack = group.follower(0);
+    group.deploy(rolledBack, Code.VERSION_1);
+    group.awaitHealthy(2);
+    assertThat(group.upgrade()).contains(rolledBack.id() + " supports only version 1");
+    group.deploy(rolledBack, Code.VERSION_2);
+    group.awaitHealthy(2);
+    assertThat(group.upgrade()).isEqualTo("done");
+    group.add(1);
+    group.awaitHealthy(12);
+  }
+
+  @Test
+  default void aReplicaThatIsTooOldStopsBeforeTheActivation() {
+    SumGroup group = new SumGroup(backend(), Code.VERSION_2, ApplyOptions.DEFAULT);
+    SimNode old = group.follower(0);
+    old.expectHaltWithoutRestart();
+    group.deploy(old, Code.VERSION_1);
+    assertThat(group.awaitHalt(old)).contains("Start this replica with version 2");
+    assertThat(activeVersion(old)).isEqualTo(1);
+    group.add(1);
+    group.deploy(old, Code.VERSION_2);
+    group.awaitHealthy(20);
+  }
+
+  private static boolean isSuspended(SimNode node) {
+    return reportOf(node).protocol().details().containsKey(ReplicaReport.SUSPENDED);
+  }
+
+  private static long activeVersion(SimNode node) {
+    return reportOf(node).counters().getOrDefault(ReplicaReport.ACTIVE_VERSION, 0L);
+  }
+}

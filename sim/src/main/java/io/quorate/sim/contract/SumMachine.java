@@ -1,0 +1,119 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+
+/** Adds up commands of one byte. Version 2 counts them tenfold, once it is active. */
+final class SumMachine implements StateMachine {
+  /** The command on which faulty {@link Code} misbehaves. */
+  static final byte TRIGGER = 7;
+
+  /** A release of the state machine. The faulty ones have version 1. */
+  enum Code {
+    /** Correct code of version 1. */
+    VERSION_1,
+    /** Correct code of version 2. */
+    VERSION_2,
+    /** Throws an exception. */
+    THROWS,
+    /** Throws an error. */
+    CRASHES,
+    /** Counts the command twice, without a new version. */
+    CHANGED_RULE,
+    /** Changes state that only the digest shows. */
+    HIDDEN_STATE,
+    /** Cannot decode the command. */
+    CANNOT_DECODE
+  }
+
+  private Code code;
+  private long sum;
+  private long hidden;
+
+  SumMachine(Code code) {
+    this.code = code;
+  }
+
+  void become(Code other) {
+    code = other;
+  }
+
+  long sum() {
+    return sum;
+  }
+
+  @Override
+  public int version() {
+    return code == Code.VERSION_2 ? 2 : 1;
+  }
+
+  @Override
+  public int snapshotVersion() {
+    return 1;
+  }
+
+  @Override
+  public int requiredVersion(byte[] command) {
+    decode(command);
+    return 1;
+  }
+
+  private byte decode(byte[] command) {
+    if (command.length != 1 || (code == Code.CANNOT_DECODE && command[0] == TRIGGER)) {
+      throw new IllegalArgumentException("unknown command");
+    }
+    return command[0];
+  }
+
+  @Override
+  public byte[] apply(byte[] command, ApplyContext context) {
+    byte amount = decode(command);
+    if (amount == TRIGGER) {
+      switch (code) {
+        case THROWS -> throw new IllegalStateException("a file is missing");
+        case CRASHES -> throw new StackOverflowError();
+        case CHANGED_RULE -> sum += amount;
+        case HIDDEN_STATE -> hidden++;
+        case VERSION_1, VERSION_2, CANNOT_DECODE -> {}
+      }
+    }
+    sum += context.version() >= 2 ? 10L * amount : amount;
+    return query(command);
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
+  }
+
+  @Override
+  public byte[] digest() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(hidden).array();
+  }
+
+  @Override
+  public SnapshotSource capture() {
+    long capturedSum = sum;
+    long capturedHidden = hidden;
+    return out -> {
+      DataOutputStream data = new DataOutputStream(out);
+      data.writeLong(capturedSum);
+      data.writeLong(capturedHidden);
+    };
+  }
+
+  @Override
+  public void restore(InputStream in, int version) throws IOException {
+    DataInputStream data = new DataInputStream(in);
+    sum = data.readLong();
+    hidden = data.readLong();
+  }
+}
