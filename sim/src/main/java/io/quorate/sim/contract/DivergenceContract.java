@@ -188,11 +188,16 @@ public interface DivergenceContract {
   @Test
   default void aVersionIsActivatedOnceAllVotersSupportIt() {
     SumGroup group = new SumGroup(backend());
-    for (SimNode node : group.nodes()) {
-      group.add(1);
-      group.deploy(node, Code.VERSION_2);
-    }
-    SimNode last = group.nodes().getLast();
+    SimNode first = group.follower(0);
+    group.deploy(first, Code.VERSION_2);
+    group.leader().order(new AdminCommand.TransferLeadership(first.id()));
+    group.until("the new code leads", first::isLeader);
+    group.run(Duration.ofSeconds(2));
+    group.add(1);
+    SimNode last = group.follower(1);
+    group.deploy(group.follower(0), Code.VERSION_2);
+    group.add(2);
+    group.deploy(last, Code.VERSION_2);
     group.until("version 2 is active", () -> activeVersion(last) == 2);
     group.add(1);
     group.awaitHealthy(14);

@@ -5,6 +5,7 @@ package io.quorate.sim.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimResult;
+import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,33 @@ public interface SwarmContract {
   default void aLargeSwarmStaysRight() {
     staysRight(swarm(), FIRST, WORLDS_MAX);
     assertThat(staysRight(swarm(), 10_000, 1_000)).containsKeys(rare().toArray(String[]::new));
+  }
+
+  @Test
+  default void upgradesAndRollbacksKeepTheGroupCorrect() {
+    String script =
+        """
+        time 9s
+        clients 1
+        at 1s deploy n1 by 2 for 100ms
+        at 1500ms deploy n1 by 1 for 100ms
+        at 2s deploy n1+n2+n3 by 2 for 100ms
+        at 8s deploy follower by 1 for 100ms
+        """;
+    SimResult result = swarm().run(SimScript.parse(script));
+    assertThat(result.failure()).as(result.report()).isNull();
+    assertThat(result.coverage())
+        .containsEntry("upgrade.rollback", 1L)
+        .containsEntry("upgrade.activated", 1L)
+        .containsEntry("upgrade.late rollback", 1L)
+        .containsEntry("upgrade.too old", 1L);
+  }
+
+  @Test
+  @Tag("slow")
+  default void aLargeSwarmWithUpgradesStaysCorrect() {
+    assertThat(staysRight(swarm().faults("swarm,upgrade"), 20_000, 200))
+        .containsKeys("upgrade.activated", "upgrade.rollback", "upgrade.too old");
   }
 
   /**

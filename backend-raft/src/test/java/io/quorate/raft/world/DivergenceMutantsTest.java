@@ -1,0 +1,18 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.world;
+
+import io.quorate.sim.mutant.DivergenceMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+
+/** Checks that the divergence scenarios find each mistake in the runtime. */
+@Tag("full")
+final class DivergenceMutantsTest implements MutantSuite {
+  @Override
+  public List<MutantCase> mutants() {
+    return DivergenceMutants.foundBy(RaftDivergenceTest.class);
+  }
+}
