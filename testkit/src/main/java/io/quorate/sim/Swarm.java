@@ -111,7 +111,8 @@ final class Swarm {
       SimRandom own = root.child("family/" + family);
       boolean lot = own.chance(0.4);
       long gap = own.logBetween(400 * MILLI, 20_000 * MILLI);
-      boolean struck = named.contains(family) || (swarm && lot && !family.equals(FaultFamilies.UPGRADE));
+      boolean struck =
+          named.contains(family) || (swarm && lot && !family.equals(FaultFamilies.UPGRADE));
       if (struck) {
         if (family.equals("log-rot")) {
           cluster = cluster.withLimits(scrubbed(cluster.limits(), root.child("scrub")));

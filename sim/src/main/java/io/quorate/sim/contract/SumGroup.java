@@ -162,7 +162,9 @@ final class SumGroup {
   void until(String what, BooleanSupplier condition) {
     boolean reached = world.runUntil(condition, world.now() + TIMEOUT_NANOS);
     assertThat(world.failure()).isNull();
-    assertThat(reached).as("%s: %s", what, nodes().stream().map(SumGroup::healthOf).toList()).isTrue();
+    assertThat(reached)
+        .as("%s: %s", what, nodes().stream().map(SumGroup::healthOf).toList())
+        .isTrue();
   }
 
   private static String healthOf(SimNode node) {

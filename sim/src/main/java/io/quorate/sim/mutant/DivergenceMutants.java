@@ -62,7 +62,8 @@ public final class DivergenceMutants {
             "aReplicaThatIsTooOldStopsBeforeTheActivation",
             "halts"),
         MutantCase.story(
-            mutant("skip a command that cannot be decoded", CALLS, "record.wasValidated()", "false"),
+            mutant(
+                "skip a command that cannot be decoded", CALLS, "record.wasValidated()", "false"),
             test,
             "aReplicaStopsAtALoggedCommandThatItCannotDecode",
             "cannot decode"),

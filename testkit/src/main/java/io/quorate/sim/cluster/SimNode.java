@@ -512,7 +512,9 @@ public final class SimNode implements VirtualHost.Machine {
     applyOptions = options;
   }
 
-  /** Installs the newest code and returns true if the replica stopped because its own is too old. */
+  /**
+   * Installs the newest code and returns true if the replica stopped because its own is too old.
+   */
   boolean redeployIfTooOld(String reason) {
     boolean tooOld = cluster.deployments().isTooOld(codeVersion, reason);
     if (tooOld) {
