@@ -43,7 +43,8 @@ import picocli.CommandLine.Spec;
     })
 final class ServeCommand implements Callable<Integer> {
   private static final long FIRST_LOOK_MILLIS = 10;
-  private static final long WATCH_MILLIS = 500;
+  private static final long WATCH_MILLIS = 50;
+  private static final long LOG_LEVEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   @Spec private CommandSpec spec;
@@ -187,16 +188,21 @@ final class ServeCommand implements Callable<Integer> {
       QuorateNode replica, ServeLog log, CountDownLatch ending, PrintWriter out)
       throws InterruptedException {
     long started = System.nanoTime();
+    long logLevelRead = started;
+    Readiness readiness = new Readiness();
     boolean ready = false;
     boolean complained = false;
     do {
-      log.look();
+      if (System.nanoTime() - logLevelRead >= LOG_LEVEL_NANOS) {
+        logLevelRead = System.nanoTime();
+        log.look();
+      }
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
       if (status.role() == Role.HALTED || replica.belonging() == QuorateNode.Belonging.REMOVED) {
         return status.roleReason();
       }
-      if (!ready && status.leader() != null) {
+      if (!ready && readiness.isReady(report)) {
         ready = true;
         out.println(readyLine(replica, report));
         out.flush();
@@ -221,6 +227,13 @@ final class ServeCommand implements Callable<Integer> {
           + "="
           + replica.address()
           + ", or admin replace";
+    }
+    String suspension = status.details().get(ReplicaReport.SUSPENDED);
+    if (suspension != null) {
+      return status.self() + " is suspended: " + suspension;
+    }
+    if (status.leader() != null && status.role() != Role.RECOVERING) {
+      return status.self() + " is still applying its log";
     }
     if (config.backend().equals("s3")) { // it needs nobody else
       return status.self() + " waits for its object store: " + status.roleReason();

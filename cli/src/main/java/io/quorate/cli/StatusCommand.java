@@ -41,6 +41,8 @@ import picocli.CommandLine.Spec;
       "",
       "LAG counts the log entries that the leader has committed and the replica has not"
           + " applied.",
+      "VERSION is the highest version that the replica's state machine supports, and ACTIVE the"
+          + " version that it runs.",
       "Requests to an object store are counted over --over; dollars are what Amazon would"
           + " bill in an hour of the same load.",
       "Ends with 1 if no replica that can be reached leads."
@@ -192,6 +194,8 @@ final class StatusCommand implements Callable<Integer> {
             "LOG",
             "SNAPSHOT",
             "SESSIONS",
+            "VERSION",
+            "ACTIVE",
             "HEALTH");
     for (Map.Entry<NodeId, Answer> entry : answers.entrySet()) {
       String node = entry.getKey().value();
@@ -201,6 +205,8 @@ final class StatusCommand implements Callable<Integer> {
         table.add(
             node,
             address,
+            "-",
+            "-",
             "-",
             "-",
             "-",
@@ -228,9 +234,17 @@ final class StatusCommand implements Callable<Integer> {
           Words.bytes(report.logBytes()),
           snapshot == null ? "-" : "at " + snapshot.slot(),
           Integer.toString(report.sessions()),
+          version(report, ReplicaReport.VERSION),
+          version(report, ReplicaReport.ACTIVE_VERSION),
           health(report));
     }
     return table;
+  }
+
+  /** Returns "-" for a replica of an earlier release, which reports no versions. */
+  private static String version(ReplicaReport report, String counter) {
+    Long version = report.counters().get(counter);
+    return version == null ? "-" : version.toString();
   }
 
   /** With the reason of the role, unless that is what it says already. */

@@ -83,6 +83,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     to.place();
     to.log();
     to.commands();
+    to.stateMachine();
     to.effects();
     to.messages();
     if (usesObjects) {
@@ -198,6 +199,29 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       count("quorate.commands.refused", null, "Commands refused, not logged", "commands_refused");
       count("quorate.reads", null, "Reads answered", "reads_served");
       gauge("quorate.sessions", null, "Open sessions of clients", ReplicaReport::sessions);
+    }
+
+    void stateMachine() {
+      count(
+          "quorate.commands.failed",
+          null,
+          "Commands that failed in the state machine",
+          "commands_failed");
+      gauge(
+          "quorate.state.machine.version",
+          null,
+          "Highest version that the state machine supports",
+          report -> counter(report, ReplicaReport.VERSION));
+      gauge(
+          "quorate.active.version",
+          null,
+          "Version that is active at the applied index",
+          report -> counter(report, ReplicaReport.ACTIVE_VERSION));
+      gauge(
+          "quorate.verified.index",
+          null,
+          "Index up to which a majority has the same results",
+          report -> counter(report, ReplicaReport.VERIFIED_INDEX));
     }
 
     void effects() {

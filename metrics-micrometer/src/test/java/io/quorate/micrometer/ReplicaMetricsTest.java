@@ -115,6 +115,10 @@ final class ReplicaMetricsTest {
       assertThat(registry.get("quorate.log.written").functionCounter().count()).isPositive();
       assertThat(registry.get("quorate.snapshot.age").gauge().value()).isBetween(0.0, 3600.0);
       assertThat(registry.get("quorate.reads").functionCounter().count()).isEqualTo(1);
+      assertThat(registry.get("quorate.commands.failed").functionCounter().count()).isZero();
+      assertThat(registry.get("quorate.state.machine.version").gauge().value()).isEqualTo(1);
+      assertThat(registry.get("quorate.active.version").gauge().value()).isEqualTo(1);
+      assertThat(registry.get("quorate.verified.index").gauge().value()).isNotNegative();
       for (String name :
           List.of("quorate.command.time", "quorate.queue.time", "quorate.log.sync.time")) {
         FunctionTimer timer = registry.get(name).tag("node", "n1").functionTimer();
