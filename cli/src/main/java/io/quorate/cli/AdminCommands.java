@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description =
         "Changes members, hands leadership over, takes snapshots and backups, restores them, looks"
-            + " after effects, verifies logs, finds out what is slow.",
+            + " after effects, verifies logs, finds out what is slow, upgrades the state machine,"
+            + " skips commands, repairs replicas.",
     subcommands = {
       MemberCommands.Members.class,
       MemberCommands.Add.class,
@@ -36,6 +37,9 @@ import picocli.CommandLine.Spec;
       MemberCommands.Move.class,
       AdminCommands.Transfer.class,
       AdminCommands.Snapshot.class,
+      UpgradeCommand.class,
+      SkipCommand.class,
+      RepairCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
       VerifyCommand.class,

@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.Prices;
 import io.quorate.node.QuorateStorage;
+import io.quorate.node.StoredCommands;
 import io.quorate.node.plugin.SharedLog.Inspection;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,6 +53,12 @@ final class InspectCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object; with --config.")
   private boolean json;
 
+  @Option(
+      names = "--commands",
+      paramLabel = "<from..to>",
+      description = "List the commands with these indexes instead, such as 4700..4711.")
+  private @Nullable String commands;
+
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
@@ -58,6 +66,9 @@ final class InspectCommand implements Callable<Integer> {
     Path file = config;
     if ((folder == null) == (file == null)) {
       throw CommandFailure.wrongUse("inspect wants either <data-dir> or --config <file>");
+    }
+    if (commands != null) {
+      return listCommands(IndexRange.parse(commands), out);
     }
     if (folder != null && json) {
       throw CommandFailure.wrongUse("--json goes with --config only");
@@ -76,6 +87,30 @@ final class InspectCommand implements Callable<Integer> {
     }
     out.flush();
     return whole ? 0 : 1;
+  }
+
+  private int listCommands(IndexRange range, PrintWriter out) {
+    if (json) {
+      throw CommandFailure.wrongUse("--json cannot be combined with --commands");
+    }
+    CommandListing listing = new CommandListing(out);
+    StoredCommands.Summary log =
+        directory != null
+            ? StoredCommands.inDirectory(directory, range.from(), range.to(), listing)
+            : StoredCommands.inBucket(
+                Objects.requireNonNull(config), range.from(), range.to(), listing);
+    log.damage().forEach(damage -> out.println("damaged: " + damage));
+    out.flush();
+    if (log.matches() == 0) {
+      throw CommandFailure.failed(
+          log.lastIndex() == 0
+              ? "the log holds no commands"
+              : "no command is in this range; the log holds "
+                  + log.firstIndex()
+                  + ".."
+                  + log.lastIndex());
+    }
+    return log.damage().isEmpty() ? 0 : 1;
   }
 
   private static double dollars(Inspection found) {

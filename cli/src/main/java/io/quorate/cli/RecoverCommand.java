@@ -2,16 +2,12 @@
 
 package io.quorate.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateStorage;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -117,7 +113,7 @@ final class RecoverCommand implements Callable<Integer> {
       talk.println("epochs and indexes would continue above " + last.continuesAbove());
       ClockWarning.ifBehind(Instant.now(), written, "the last log entry", spec);
       if (!dryRun && !yes) {
-        requireYes(talk);
+        Confirmation.require("write yes to go on: ", talk);
       }
       if (json) {
         ObjectNode object = Json.object();
@@ -162,15 +158,6 @@ final class RecoverCommand implements Callable<Integer> {
               : "'" + setting.replace("'", "'\\''") + "'");
     });
     return command.toString();
-  }
-
-  private static void requireYes(PrintWriter talk) throws IOException {
-    talk.print("write yes to go on: ");
-    talk.flush();
-    String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-    if (!"yes".equalsIgnoreCase(String.valueOf(answer).strip())) {
-      throw CommandFailure.failed("nothing was changed");
-    }
   }
 
   private static NodeId nodeId(String option, String name) {

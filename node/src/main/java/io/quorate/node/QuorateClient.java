@@ -21,6 +21,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
+import io.quorate.core.version.UpgradeRequest;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -291,6 +292,19 @@ public final class QuorateClient implements AutoCloseable {
   /** Asks one replica for a snapshot now; completes when it is durable. */
   public CompletableFuture<Void> takeSnapshot(NodeId node) {
     return new AdminCalls(remote(node).gateway()).call(new AdminCommand.TakeSnapshot());
+  }
+
+  /**
+   * Activates a version of the state machine, which cannot be undone. The request goes to the
+   * leader, and is retried until the client's timeout. Repeating it is harmless.
+   *
+   * @return the active version before and after. It fails with {@link
+   *     io.quorate.api.error.ReadRefused} if a voter does not support the version, or a higher one
+   *     is active. After a timeout the version may be active nevertheless
+   */
+  public CompletableFuture<UpgradeRequest.Result> upgrade(UpgradeRequest request) {
+    return log.ask(Gateway.Subject.UPGRADE, request.encode())
+        .thenApply(UpgradeRequest.Result::decode);
   }
 
   /**

@@ -56,17 +56,25 @@ public final class QuorateStorage {
    */
   public static SharedLog.Inspection inspectLog(Path config) {
     QuorateConfig read = new ConfigReader(ConfigSource.read(config, Map.of())).anyNode();
+    return requireSharedLog(read).inspect(read.group(), new SystemClock().now().wallNanos());
+  }
+
+  static Optional<SharedLog> sharedLog(QuorateConfig config) {
     // Lazily: neither the transport nor the storage engine is wanted here.
-    Optional<SharedLog> log =
-        Guice.createInjector(Stage.DEVELOPMENT, new StrictModule(), new LogModule(read.plugins()))
-            .getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {}));
+    return Guice.createInjector(
+            Stage.DEVELOPMENT, new StrictModule(), new LogModule(config.plugins()))
+        .getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {}));
+  }
+
+  static SharedLog requireSharedLog(QuorateConfig read) {
+    Optional<SharedLog> log = sharedLog(read);
     if (log.isEmpty()) {
       throw new ConfigurationException(
           "backend = "
               + read.backend()
               + " keeps the log in the replicas' own folders: name <data-dir>/<group>/<node>");
     }
-    return log.get().inspect(read.group(), new SystemClock().now().wallNanos());
+    return log.get();
   }
 
   /**

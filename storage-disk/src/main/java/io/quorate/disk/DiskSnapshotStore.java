@@ -297,6 +297,9 @@ public final class DiskSnapshotStore implements SnapshotStore {
         }
         damaged.clear();
       }
+      if (keep == 0) { // the snapshots may be wrong, so a power loss must not bring them back
+        DurableFiles.syncDirectory(directory);
+      }
       forgetReceiving();
       for (Path piece : files(SAVING)) {
         String name = String.valueOf(piece.getFileName());

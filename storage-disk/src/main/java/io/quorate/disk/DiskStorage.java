@@ -5,6 +5,9 @@ package io.quorate.disk;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.SmallFile;
+import io.quorate.disk.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -93,6 +96,16 @@ public final class DiskStorage implements AutoCloseable {
   /** Returns the file with the hashes of the latest results. */
   public SmallFile results() {
     return new ResultsFile(directory.results());
+  }
+
+  /** Durably deletes the file of {@link #results}, if it exists. */
+  public void deleteResults() {
+    try {
+      Files.deleteIfExists(directory.results());
+      DurableFiles.syncDirectory(directory.path());
+    } catch (IOException e) {
+      throw DataDirectory.cannotUse(directory.results(), "delete it", e);
+    }
   }
 
   /** What the replica remembers of its group. */

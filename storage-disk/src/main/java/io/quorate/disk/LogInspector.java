@@ -90,6 +90,18 @@ public final class LogInspector {
     }
   }
 
+  /** Like {@link #inspect}, but does not read the snapshots. */
+  static Verdict inspectLogOnly(Path path, Visitor visitor) {
+    try (DataDirectory directory = DataDirectory.openExisting(path)) {
+      LogInspector inspector = new LogInspector(directory, visitor);
+      Verdict verdict = inspector.inspectLog();
+      String damage = inspector.firstDamage;
+      return damage == null ? verdict : new Verdict(false, damage);
+    } catch (IOException e) {
+      throw DataDirectory.cannotUse(path, "read it", e);
+    }
+  }
+
   private Verdict inspectLog() throws IOException {
     SyncMarker.@Nullable Claim claim = SyncMarker.read(directory.marker());
     witnessSlot = claim == null ? -1 : claim.slot();

@@ -4,6 +4,7 @@ package io.quorate.s3.guice;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.ObjectStorage;
@@ -18,6 +19,7 @@ import io.quorate.s3.inspect.StoreUnreadable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The log in the configured store; opened without the probe, which would write. */
 final class StoredLog implements SharedLog {
@@ -68,6 +70,15 @@ final class StoredLog implements SharedLog {
       PrefixReport report = PrefixInspector.inspect(store, prefix, group, nowNanos);
       return new Inspection(
           report.facts(), report.notes(), report.damage(), report.createdLastHour());
+    } catch (StoreUnreadable | IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public List<String> read(GroupId group, Consumer<Entry> entries) {
+    try (ObjectStore store = open()) {
+      return PrefixInspector.readLog(store, prefix, group, entries);
     } catch (StoreUnreadable | IOException | IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

@@ -15,6 +15,7 @@ import io.quorate.s3.layout.SnapshotPlace;
 import io.quorate.s3.layout.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,20 @@ final class LogWalk {
   private final StoreReader reader;
   private final Findings findings;
   private final long hourAgoNanos;
+  private final Consumer<Entry> visitor;
   private @Nullable ChainHash last;
   private long entries;
   private long bytes;
   private long end;
 
-  LogWalk(Root root, ObjectKeys keys, StoreReader reader, Findings findings, long nowNanos) {
+  LogWalk(
+      Root root,
+      ObjectKeys keys,
+      StoreReader reader,
+      Findings findings,
+      long nowNanos,
+      Consumer<Entry> visitor) {
+    this.visitor = visitor;
     this.root = root;
     this.keys = keys;
     this.reader = reader;
@@ -153,6 +162,7 @@ final class LogWalk {
   }
 
   private void link(String key, Entry entry) {
+    visitor.accept(entry);
     entries++;
     count(entry.timeNanos());
     ChainHash before = last;

@@ -3,12 +3,15 @@
 package io.quorate.s3.inspect;
 
 import io.quorate.api.GroupId;
+import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.s3.inspect.PrefixReport.Findings;
 import io.quorate.s3.layout.CorruptObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.Root;
 import io.quorate.s3.layout.Segment;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +52,32 @@ public final class PrefixInspector {
     return report;
   }
 
+  /**
+   * Passes the undamaged entries of the log to {@code entries}, in order.
+   *
+   * @return descriptions of the damage. Objects that a running group deletes meanwhile count as
+   *     missing
+   * @throws StoreUnreadable if the store does not answer
+   */
+  public static List<String> readLog(
+      ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries)
+      throws StoreUnreadable {
+    ObjectKeys keys = new ObjectKeys(prefix, group);
+    PrefixInspector inspector = new PrefixInspector(new StoreReader(store), keys, group);
+    Findings findings = new Findings();
+    try {
+      Root root = inspector.root();
+      if (root == null) {
+        inspector.noRoot(findings);
+      } else {
+        new LogWalk(root, keys, inspector.reader, findings, 0, entries).walk();
+      }
+    } catch (CorruptObject e) {
+      findings.damage(String.valueOf(e.getMessage()));
+    }
+    return findings.report(0).damage();
+  }
+
   /** Damage may be nothing but a change that was made meanwhile. */
   private boolean isOutdated(PrefixReport report) throws StoreUnreadable {
     if (report.damage().isEmpty() || report.rootVersion() == 0) {
@@ -81,7 +110,7 @@ public final class PrefixInspector {
       return findings.report(0);
     }
     describe(root, findings);
-    new LogWalk(root, keys, reader, findings, nowNanos).walk();
+    new LogWalk(root, keys, reader, findings, nowNanos, entry -> {}).walk();
     new SnapshotCheck(root, keys, reader, findings).check();
     return findings.report(root.version());
   }

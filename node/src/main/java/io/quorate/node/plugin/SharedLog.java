@@ -4,9 +4,11 @@ package io.quorate.node.plugin;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * A log that belongs to a group instead of a replica's folder, to be looked at without a replica.
@@ -22,6 +24,17 @@ public interface SharedLog {
    * @throws StartException the log cannot be reached
    */
   Inspection inspect(GroupId group, long nowNanos);
+
+  /**
+   * Reads the log without changing it. Blocks.
+   *
+   * @param entries receives the undamaged entries in order
+   * @return descriptions of the damage that was found; empty if there is none
+   * @throws StartException if the log cannot be reached
+   */
+  default List<String> read(GroupId group, Consumer<Entry> entries) {
+    throw new StartException("this backend cannot list the entries of its log");
+  }
 
   /**
    * Says what keeps a new group of this name from being founded there; empty if nothing does.

@@ -4,6 +4,7 @@ package io.quorate.node.plugin;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
@@ -38,6 +39,14 @@ public interface StorageEngine {
      */
     default @Nullable SmallFile results() {
       return null;
+    }
+
+    /** Durably deletes the file of {@link #results}, if it exists. */
+    default void deleteResults() {
+      SmallFile file = results();
+      if (file != null) {
+        file.replace(new byte[0]); // a replica ignores a record that it cannot decode
+      }
     }
 
     /** Frees the files and their lock; twice is harmless. */
@@ -83,4 +92,15 @@ public interface StorageEngine {
    * @throws StartException the folder does not exist or is not one of this engine's
    */
   boolean inspect(Path directory, java.io.PrintWriter out);
+
+  /**
+   * Reads the log of a stopped replica without changing it. Blocks.
+   *
+   * @param entries receives the undamaged entries in order, whether or not they are committed
+   * @return descriptions of the damage that was found; empty if there is none
+   * @throws StartException if the directory is in use, or holds no replica
+   */
+  default List<String> readLog(Path directory, Consumer<Entry> entries) {
+    throw new StartException("this storage cannot list the entries of its log");
+  }
 }

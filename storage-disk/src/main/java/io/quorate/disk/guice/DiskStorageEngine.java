@@ -4,6 +4,7 @@ package io.quorate.disk.guice;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
@@ -12,6 +13,7 @@ import io.quorate.disk.DiskStorage;
 import io.quorate.disk.InspectionText;
 import io.quorate.disk.LogInspector;
 import io.quorate.disk.LogOptions;
+import io.quorate.disk.StoredEntries;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.PrintWriter;
@@ -65,6 +67,16 @@ final class DiskStorageEngine implements StorageEngine {
     }
   }
 
+  @Override
+  public List<String> readLog(Path directory, Consumer<Entry> entries) {
+    try {
+      LogInspector.Verdict verdict = StoredEntries.read(directory, entries);
+      return verdict.sound() ? List.of() : List.of(verdict.text());
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
   private record OpenedStorage(DiskStorage storage) implements Opened {
     @Override
     public LogStore log() {
@@ -84,6 +96,11 @@ final class DiskStorageEngine implements StorageEngine {
     @Override
     public SmallFile results() {
       return storage.results();
+    }
+
+    @Override
+    public void deleteResults() {
+      storage.deleteResults();
     }
 
     @Override

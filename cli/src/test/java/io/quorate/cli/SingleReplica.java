@@ -1,0 +1,81 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Session;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.CommandId;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The configuration of a group of one, whose state machine echoes its commands. */
+final class SingleReplica {
+  private record Echo(int version) implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return command;
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in, int snapshotVersion) {}
+  }
+
+  private final Path config;
+
+  SingleReplica(Path folder, String backend) throws IOException {
+    config =
+        Files.writeString(
+            folder.resolve("quorate.conf"),
+            """
+            # A comment.
+            quorate {
+              group = orders
+              backend = %s
+              members { n1 = "%s" }
+              data-dir = "%s"
+              s3 { store = folder, folder = "%s" }
+              state-machine.upgrade = manual
+            }
+            """
+                .formatted(
+                    backend,
+                    RunningGroup.freeAddress(),
+                    folder.resolve("data"),
+                    folder.resolve("bucket")));
+  }
+
+  String config() {
+    return config.toString();
+  }
+
+  QuorateNode start(int version) {
+    return QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new Echo(version));
+  }
+
+  /** Starts version 1, submits a command, stops, and returns the id of the command. */
+  CommandId submit(String command) {
+    byte[] payload = command.getBytes(StandardCharsets.UTF_8);
+    try (QuorateNode node = start(1);
+        Session session = node.log().openSession().join()) {
+      return CommandId.of(session.submit(payload).join().index(), payload);
+    }
+  }
+}

@@ -1,0 +1,219 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.Guice;
+import com.google.inject.Injector;
+import com.google.inject.Stage;
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.members.Membership;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.snapshot.SnapshotHeader;
+import io.quorate.node.backup.BackupProgress;
+import io.quorate.node.backup.CheckedContent;
+import io.quorate.node.backup.LentSnapshot;
+import io.quorate.node.plugin.SharedLog;
+import io.quorate.node.plugin.StartException;
+import io.quorate.node.plugin.StorageEngine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Replaces the state of a stopped, diverged replica with a snapshot from a healthy peer.
+ *
+ * <p>Only derived state is replaced. The log, the hard state and the record of the members stay, so
+ * the replica keeps its votes and acknowledged writes. The new snapshot is durable before anything
+ * is deleted, so an interrupted repair can be repeated.
+ */
+public final class ReplicaRepair {
+  /**
+   * The snapshot from which the replica will start.
+   *
+   * @param peer the replica that took it
+   * @param index the last command that it includes
+   */
+  public record Result(NodeId peer, long index, long sizeBytes) {}
+
+  private final QuorateConfig config;
+  private final StorageEngine.Opened files;
+
+  private ReplicaRepair(QuorateConfig config, StorageEngine.Opened files) {
+    this.config = config;
+    this.files = files;
+  }
+
+  /**
+   * Repairs a replica whose data directory is on this machine. Blocks.
+   *
+   * @param from the peer to copy; if empty, a healthy one is chosen, preferably a follower
+   * @throws StartException if the replica is running, or has no files here
+   * @throws IOException if no healthy peer of the same group provides a snapshot
+   */
+  public static Result run(QuorateConfig config, Optional<NodeId> from, BackupProgress progress)
+      throws IOException {
+    Injector injector =
+        Guice.createInjector(
+            Stage.DEVELOPMENT,
+            new StrictModule(),
+            new QuorateStorage.BackendModule(config.plugins()));
+    StorageEngine storage = injector.getInstance(StorageEngine.class);
+    String backend = injector.getInstance(Backend.class).name();
+    Path directory = config.dataDirectory();
+    if (storage.filesOfReplica(directory).isEmpty()) {
+      throw new StartException(
+          directory
+              + " holds no replica. Run this on the machine of "
+              + config.node()
+              + ", with its data-dir");
+    }
+    try (StorageEngine.Opened files =
+            storage.open(directory, config.group(), config.node(), backend);
+        QuorateClient client = QuorateClient.connect(config.groupConfig())) {
+      return new ReplicaRepair(config, files).repair(client, from, progress);
+    }
+  }
+
+  private Result repair(QuorateClient client, Optional<NodeId> from, BackupProgress progress)
+      throws IOException {
+    BackupSource source;
+    try {
+      source = BackupSource.of(client);
+    } catch (IOException e) {
+      throw new IOException(
+          "no peer is available. Start the other replicas, and check quorate status", e);
+    }
+    ReplicaReport peer = choosePeer(source.candidates(), from);
+    requireSameGroup(peer);
+    progress.begins(peer.node() + " writes a snapshot");
+    LentSnapshot snapshot = source.snapshot(peer);
+    SnapshotHeader header = snapshot.header();
+    requireUsable(header, peer.node());
+    SnapshotRef saved = save(header, snapshot, progress);
+    files.snapshots().prune(0, List.of(saved));
+    files.deleteResults();
+    return new Result(peer.node(), saved.lastIndex(), saved.sizeBytes());
+  }
+
+  private ReplicaReport choosePeer(List<ReplicaReport> candidates, Optional<NodeId> from)
+      throws IOException {
+    List<String> unhealthy = new ArrayList<>();
+    for (ReplicaReport peer : candidates) {
+      if (!peer.node().equals(config.node()) && from.map(peer.node()::equals).orElse(true)) {
+        if (peer.healthy()) {
+          return peer;
+        }
+        unhealthy.add(peer.node() + ": " + peer.health());
+      }
+    }
+    throw new IOException(
+        from.map(node -> node + " is not a healthy peer").orElse("no peer is healthy")
+            + (unhealthy.isEmpty() ? "" : " (" + String.join("; ", unhealthy) + ")")
+            + ". Check quorate status");
+  }
+
+  private void requireSameGroup(ReplicaReport peer) throws IOException {
+    SmallFile members = files.members();
+    GroupIdentity own =
+        members == null
+            ? GroupIdentity.UNKNOWN
+            : Membership.read(members, config.node(), List.copyOf(config.members().keySet()), 0)
+                .identity();
+    if (own.conflictsWith(BackupSource.groupId(peer))) {
+      throw otherGroup(peer.node());
+    }
+  }
+
+  private void requireUsable(SnapshotHeader header, NodeId peer) throws IOException {
+    if (!header.group().equals(config.group()) || !continuesSharedLog(header)) {
+      throw otherGroup(peer);
+    }
+    // The log may begin right after the replica's own snapshot, so an older one would leave a gap.
+    if (files.snapshots().found().stream().anyMatch(own -> own.slot() > header.slot())) {
+      throw new IOException(
+          "the snapshot of "
+              + peer
+              + " is older than that of "
+              + config.node()
+              + ". Choose another peer with --from");
+    }
+  }
+
+  /**
+   * Compares the snapshot with the log in the bucket, if there is one. The data directory of such a
+   * replica does not record the group id.
+   */
+  private boolean continuesSharedLog(SnapshotHeader header) throws IOException {
+    Optional<SharedLog> log = QuorateStorage.sharedLog(config);
+    if (log.isEmpty()) {
+      return true;
+    }
+    Set<ChainHash> hashes = new LinkedHashSet<>();
+    List<String> damage =
+        log.get()
+            .read(
+                config.group(),
+                entry -> {
+                  hashes.add(entry.parentHash());
+                  hashes.add(entry.hash());
+                });
+    if (!damage.isEmpty() && !hashes.contains(header.hash())) {
+      throw new IOException(
+          "the snapshot cannot be compared with the bucket: "
+              + damage.getFirst()
+              + ". Try again, or run quorate admin inspect --config");
+    }
+    // A log that was compacted up to its end has nothing to compare with.
+    return hashes.isEmpty() || hashes.contains(header.hash());
+  }
+
+  private IOException otherGroup(NodeId peer) {
+    return new IOException(
+        peer
+            + " belongs to another group than "
+            + config.dataDirectory()
+            + ". Correct quorate.members or quorate.data-dir");
+  }
+
+  private SnapshotRef save(SnapshotHeader header, LentSnapshot snapshot, BackupProgress progress)
+      throws IOException {
+    HexFormat hex = HexFormat.of();
+    String id =
+        String.join(
+            "-",
+            hex.toHexDigits(header.slot()),
+            hex.toHexDigits(header.epoch()),
+            config.node().value(),
+            hex.formatHex(snapshot.sha256(), 0, Long.BYTES));
+    SnapshotRef draft =
+        new SnapshotRef(
+            id,
+            header.slot(),
+            header.epoch(),
+            header.hash(),
+            header.lastIndex(),
+            header.timeFloorNanos(),
+            header.configuration(),
+            snapshot.sizeBytes(),
+            snapshot.sha256());
+    CheckedContent content =
+        new CheckedContent(
+            "the snapshot", snapshot, snapshot.sizeBytes(), snapshot.sha256(), progress);
+    try {
+      return files.snapshots().save(draft, content::transferTo);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+}
