@@ -7,15 +7,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
+import io.quorate.api.Session;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +34,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code admin repair} on groups of three replicas. */
 class RepairCommandTest {
+  /** Counts its commands. The test corrupts the count. */
+  private record Counter(AtomicLong count) implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return new byte[] {(byte) count.incrementAndGet()};
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      long captured = count.get();
+      return out -> new DataOutputStream(out).writeLong(captured);
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      count.set(new DataInputStream(in).readLong());
+    }
+  }
+
   @TempDir private Path folder;
 
   private static CommandRun repair(RunningGroup group, NodeId node, String... more) {
@@ -44,6 +77,20 @@ class RepairCommandTest {
       store.put(key, "value").join();
     }
     return node.status().appliedIndex();
+  }
+
+  private static AtomicLong restartAsCounter(RunningGroup group, NodeId id) {
+    group.kill(id);
+    AtomicLong count = new AtomicLong();
+    QuorateConfig config = QuorateConfig.load(Path.of(group.config()), id);
+    group.nodes().put(id, QuorateNode.start(config, new Counter(count)));
+    return count;
+  }
+
+  private static void increment(RunningGroup group) {
+    try (Session session = node(group, group.leader()).log().openSession().join()) {
+      session.submit(new byte[1]).join();
+    }
   }
 
   private static List<Path> snapshots(Path directory) throws IOException {
@@ -97,6 +144,32 @@ class RepairCommandTest {
         assertThat(KvClient.reading(back.log()).get(key, ReadConsistency.LINEARIZABLE).join())
             .isPresent();
       }
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
+    try (RunningGroup group = new RunningGroup(folder, "raft {}")) {
+      List.copyOf(group.nodes().keySet()).forEach(id -> restartAsCounter(group, id));
+      NodeId broken = NodeId.of(group.leader().value().equals("n1") ? "n2" : "n1");
+      AtomicLong corrupted = restartAsCounter(group, broken);
+      increment(group);
+      Await.until("it has applied the command", () -> corrupted.get() == 1);
+      corrupted.set(100);
+      node(group, broken).takeSnapshot().join();
+      increment(group);
+      Await.until("it halts", () -> node(group, broken).status().role() == Role.HALTED);
+      restartAsCounter(group, broken);
+      Await.until("it halts again", () -> node(group, broken).status().role() == Role.HALTED);
+      group.kill(broken);
+
+      CommandRun run = repair(group, broken);
+      assertThat(run.code()).as(run.err()).isZero();
+      AtomicLong repaired = restartAsCounter(group, broken);
+      increment(group);
+      Await.until("it has the right count", () -> repaired.get() == 3);
+      Await.until("it is healthy", () -> node(group, broken).status().healthy());
     }
   }
 
