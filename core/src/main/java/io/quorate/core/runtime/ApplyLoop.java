@@ -321,7 +321,7 @@ final class ApplyLoop implements Actor {
     for (Entry entry : entries) {
       if (!guard.admits(entry)) {
         unverified = true;
-        break;
+        return 0; // counting the entries that were read would ask for another turn at once
       }
       apply(entry, work.batches()[rangeDone++], now);
     }
