@@ -7,6 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.grpc.EventLoops;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
@@ -284,6 +285,9 @@ final class ServeCommand implements Callable<Integer> {
       out.flush();
       DroppingStream.drain();
       Runtime.getRuntime().halt(0);
+    }
+    if (replica != null) {
+      EventLoops.shared().shutDown();
     }
     DroppingStream.drain();
   }

@@ -143,4 +143,15 @@ public final class EventLoops {
       return false;
     }
   }
+
+  /**
+   * Stops the threads for good, in a process that is about to exit. Otherwise the JVM waits 300 ms
+   * for them, because they are blocked in native code.
+   */
+  public void shutDown() {
+    boolean unused =
+        group
+            .shutdownGracefully(0, 0, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly(100, TimeUnit.MILLISECONDS);
+  }
 }
