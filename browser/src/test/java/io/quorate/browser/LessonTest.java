@@ -205,7 +205,7 @@ class LessonTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"figure8, n3, 192", "old-terms, n3, 195", "lost-answer, n2, 48", "no-seal, n2, 46"})
+  @CsvSource({"figure8, n3, 194", "old-terms, n3, 197", "lost-answer, n2, 48", "no-seal, n2, 55"})
   void entriesHaveTheNumbersOfTheText(String name, String replica, long last) throws IOException {
     assertThat(whenAsked(name, replica).last()).isEqualTo(last);
   }
