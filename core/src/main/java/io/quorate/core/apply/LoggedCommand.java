@@ -8,6 +8,8 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
+import io.quorate.core.session.IdentityRows;
+import io.quorate.core.session.VersionRows;
 import java.util.Locale;
 
 /**
@@ -41,6 +43,12 @@ public record LoggedCommand(
 
   /** Returns the kind of the record, in lower case. */
   public String type() {
+    if (kind == CommandKind.OPEN_SESSION && VersionRows.isProposal(payload, 0, payload.length)) {
+      return "activation";
+    }
+    if (kind == CommandKind.OPEN_SESSION && IdentityRows.isProposal(payload, 0, payload.length)) {
+      return "group id";
+    }
     return kind.isUserCommand()
         ? "command"
         : kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -71,6 +79,8 @@ public record LoggedCommand(
 
   /** Returns the sentence that explains how to skip this command. */
   public String howToSkip() {
-    return "To skip it on all replicas, run quorate admin skip " + id();
+    return "To skip it, run quorate admin skip "
+        + id()
+        + " --config FILE, and restart all replicas";
   }
 }

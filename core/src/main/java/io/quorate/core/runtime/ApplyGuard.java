@@ -13,18 +13,23 @@ import io.quorate.core.verify.Explanations;
 import io.quorate.core.verify.ResultRecord;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checks around each applied entry: they keep a replica from serving with a state machine that
  * is stuck or has diverged. Confined to the apply loop, except for {@link #suspension}.
  */
 final class ApplyGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplyGuard.class);
+
   private final Applier applier;
   private final ResultVerifier verifier;
   private final ApplyWatchdog watchdog;
   private final Supplier<RoleChange> role;
   private final ConsensusMetrics metrics;
   private long failuresReported;
+  private int versionReported;
 
   ApplyGuard(
       Applier applier,
@@ -37,6 +42,7 @@ final class ApplyGuard {
     this.watchdog = watchdog;
     this.role = role;
     this.metrics = metrics;
+    this.versionReported = applier.version();
   }
 
   ResultVerifier verifier() {
@@ -100,6 +106,10 @@ final class ApplyGuard {
 
   /** Reports the progress of a turn. */
   void progressed() {
+    if (applier.version() != versionReported) {
+      LOG.info("state machine version {} is active (was {})", applier.version(), versionReported);
+      versionReported = applier.version();
+    }
     long failures = applier.failed() - failuresReported;
     failuresReported += failures;
     metrics.commandsFailed().add(failures);

@@ -395,6 +395,9 @@ public final class Replica implements AutoCloseable {
             versions,
             guard);
 
+    if (!parts.applyOptions().skipped().isEmpty()) {
+      LOG.warn("state-machine.skip skips these commands: {}", parts.applyOptions().skipped());
+    }
     loop.restore(durable, parts.clock().now());
     parts.members().begin(loop::status);
     identity.applied(applier.identity());
