@@ -150,8 +150,8 @@ final class ArchitectureRules {
   /**
    * A6: what is written is the same whatever the machine's language: files, names, messages and
    * sentences. Error Prone's DefaultLocale adds what cannot be seen here, {@code
-   * "%d".formatted(…)}; {@code "%s".formatted(…)} is the same everywhere. The test kit's
-   * {@code DefaultsCheck} is exempt: it changes the default locale on purpose, and restores it.
+   * "%d".formatted(…)}; {@code "%s".formatted(…)} is the same everywhere. The test kit's {@code
+   * DefaultsCheck} is exempt: it changes the default locale on purpose, and restores it.
    */
   ArchRule nothingDependsOnTheLanguage() {
     return classes()
