@@ -105,8 +105,8 @@ public interface StateMachine {
    * A digest of the present state: equal wherever the same commands were applied, and very likely
    * different otherwise. The replicas of a group compare theirs every so often, and one that
    * differs from the majority stops. This finds differences that results do not show. Must be
-   * quick, as it is called between commands: keep it up to date rather than compute it. Whoever
-   * changes how it is made must raise {@link #version()}.
+   * quick, as it is called between commands: keep it up to date rather than compute it. To change
+   * its algorithm, raise {@link #version()}.
    *
    * @return at most 64 bytes, not modified afterwards; null, as by default: not offered, and so is
    *     one that ends in an exception

@@ -48,7 +48,7 @@ final class StateMachineCalls {
   }
 
   /**
-   * Applies a command. Afterwards {@link #failure} says whether the returned bytes are its result.
+   * Applies a command. Afterwards {@link #failure} shows whether the returned bytes are its result.
    *
    * @param record the log record that holds the command, or the timer or effect that triggers it
    * @throws CannotApply if the command cannot be decoded here, or ends in an {@link Error}
