@@ -33,26 +33,26 @@
   </scm>
 
   <modules>
-    <module>bom</module>
+    <module>build/bom</module>
     <module>api</module>
     <module>core</module>
     <module>node</module>
-    <module>testkit</module>
-    <module>sim</module>
+    <module>testing/simulator</module>
+    <module>testing/contracts</module>
     <module>backend-raft</module>
     <module>backend-vsr</module>
     <module>backend-paxos</module>
     <module>backend-s3</module>
-    <module>s3-endpoint</module>
+    <module>testing/s3-server</module>
     <module>transport-grpc</module>
-    <module>metrics-micrometer</module>
-    <module>tracing-opentelemetry</module>
-    <module>storage-disk</module>
-    <module>storage-rocksdb</module>
+    <module>integrations/micrometer</module>
+    <module>integrations/opentelemetry</module>
+    <module>storage/disk</module>
+    <module>storage/rocksdb</module>
     <module>samples</module>
     <module>bench</module>
     <module>cli</module>
-    <module>it</module>
+    <module>testing/integration</module>
   </modules>
 
   <properties>
@@ -854,8 +854,8 @@
     <profile>
       <id>lab</id>
       <modules>
-        <module>browser-parts</module>
-        <module>browser</module>
+        <module>lab/jdk-shims</module>
+        <module>lab/page</module>
       </modules>
     </profile>
     <!-- Quick iteration: no formatter, Error Prone, NullAway or Enforcer; builds into target/fast. -->

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -88,9 +89,12 @@ final class Format {
 
   private static List<Path> sources() throws IOException {
     List<Path> roots = new ArrayList<>(List.of(Path.of("build")));
-    try (Stream<Path> children = Files.list(Path.of(""))) {
-      children.map(child -> child.resolve("src")).filter(Files::isDirectory).forEach(roots::add);
-    }
+    Pattern.compile("<module>([^<]+)</module>")
+        .matcher(Files.readString(Path.of("pom.xml")))
+        .results()
+        .map(module -> Path.of(module.group(1), "src"))
+        .filter(Files::isDirectory)
+        .forEach(roots::add);
     List<Path> files = new ArrayList<>();
     for (Path root : roots) {
       try (Stream<Path> walk = Files.walk(root)) {

@@ -24,4 +24,4 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: reports
-          path: "*/target/surefire-reports"
+          path: "**/target/surefire-reports"

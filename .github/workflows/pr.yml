@@ -31,4 +31,4 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.java }}
-          path: "*/target/surefire-reports"
+          path: "**/target/surefire-reports"

@@ -28,7 +28,7 @@
     </fileSet>
     <!-- Built before this module when all are, as for a release. -->
     <fileSet>
-      <directory>${root.dir}/browser/target/web</directory>
+      <directory>${root.dir}/lab/page/target/web</directory>
       <outputDirectory>lab</outputDirectory>
     </fileSet>
     <fileSet>

@@ -2,7 +2,7 @@
 
 package io.quorate.raft;
 
-import io.quorate.core.lead.Rest;
+import io.quorate.core.quorum.Quiescence;
 import java.time.Duration;
 
 /**
@@ -25,7 +25,7 @@ public record RaftConfig(
    * @param diskStallTimeout a replica whose oldest write is not durable after this time gives
    *     leadership away and does not campaign
    * @param rest how much later a leader is heard once its group has nothing to do, see {@link
-   *     Rest}; 0: never
+   *     Quiescence}; 0: never
    */
   public record Timing(
       Duration electionTimeoutMin,
@@ -60,9 +60,9 @@ public record RaftConfig(
           "heartbeat-interval",
           "must be at most a third of the lower election-timeout");
       require(
-          !rest.isNegative() && rest.compareTo(Rest.LONGEST) <= 0,
+          !rest.isNegative() && rest.compareTo(Quiescence.LONGEST) <= 0,
           "rest",
-          "must be between 0 and " + Rest.LONGEST.toSeconds() + " s, was " + rest);
+          "must be between 0 and " + Quiescence.LONGEST.toSeconds() + " s, was " + rest);
     }
 
     /** Of a group that never rests. */
@@ -78,7 +78,7 @@ public record RaftConfig(
           patienceMax,
           heartbeatInterval,
           diskStallTimeout,
-          Rest.NONE);
+          Quiescence.NONE);
     }
 
     /** The same with another pause of groups that have nothing to do. */

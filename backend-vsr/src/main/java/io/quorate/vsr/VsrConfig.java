@@ -2,7 +2,7 @@
 
 package io.quorate.vsr;
 
-import io.quorate.core.lead.Rest;
+import io.quorate.core.quorum.Quiescence;
 import java.time.Duration;
 
 /**
@@ -23,7 +23,7 @@ public record VsrConfig(
    * @param diskStallTimeout a primary whose oldest write is not durable after this time lets others
    *     take over
    * @param rest how much later a primary is heard once its group has nothing to do, see {@link
-   *     Rest}; 0: never
+   *     Quiescence}; 0: never
    */
   public record Timing(
       Duration viewChangeTimeout,
@@ -49,9 +49,9 @@ public record VsrConfig(
           "heartbeat-interval",
           "must be at most a sixth of the view-change-timeout");
       require(
-          !rest.isNegative() && rest.compareTo(Rest.LONGEST) <= 0,
+          !rest.isNegative() && rest.compareTo(Quiescence.LONGEST) <= 0,
           "rest",
-          "must be between 0 and " + Rest.LONGEST.toSeconds() + " s, was " + rest);
+          "must be between 0 and " + Quiescence.LONGEST.toSeconds() + " s, was " + rest);
     }
 
     /** Of a group that never rests. */
@@ -60,7 +60,7 @@ public record VsrConfig(
         Duration patienceMax,
         Duration heartbeatInterval,
         Duration diskStallTimeout) {
-      this(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, Rest.NONE);
+      this(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, Quiescence.NONE);
     }
 
     /** The same with another pause of groups that have nothing to do. */

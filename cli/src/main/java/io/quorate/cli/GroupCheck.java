@@ -28,7 +28,7 @@ final class GroupCheck {
   /** An election writes to disk, asks, and has the others write, too: it wants all of that. */
   private static final int SYNCS_IN_A_TIMEOUT = 3;
 
-  /** As replicas describe it ({@code core.lead.Patience}). */
+  /** As replicas describe it ({@code core.quorum.AdaptiveTimeout}). */
   private static final Pattern PATIENCE =
       Pattern.compile("(\\d+) to (\\d+) ms of silence(: signs of life came up to (\\d+) ms late)?");
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 final class LabCommand implements Callable<Integer> {
   /** Where the page is below the folder of the command: unpacked, checked, or built in haste. */
   private static final List<String> FOLDERS =
-      List.of("lab", "browser/target/fast/web", "browser/target/web");
+      List.of("lab", "lab/page/target/fast/web", "lab/page/target/web");
 
   @Spec private CommandSpec spec;
 
@@ -88,7 +88,7 @@ final class LabCommand implements Callable<Integer> {
     Path folder = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
     if (folder == null) {
       throw CommandFailure.wrongUse(
-          "the page of the lab is not built; run mvn -Pfast,lab package -DskipTests -pl browser"
+          "the page of the lab is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page"
               + " -am");
     }
     return folder;

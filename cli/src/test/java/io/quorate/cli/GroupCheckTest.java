@@ -10,12 +10,12 @@ import io.quorate.api.Role;
 import io.quorate.cli.GroupCheck.Finding;
 import io.quorate.cli.GroupCheck.Result;
 import io.quorate.cli.GroupCheck.Sight;
-import io.quorate.core.lead.Patience;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,8 @@ class GroupCheckTest {
 
   @Test
   void lateSignsOfLifeAreReadAsReplicasDescribeThem() {
-    Patience patience = new Patience(150 * MILLI, 300 * MILLI, 3_000 * MILLI, 50 * MILLI);
+    AdaptiveTimeout patience =
+        new AdaptiveTimeout(150 * MILLI, 300 * MILLI, 3_000 * MILLI, 50 * MILLI);
     Now now = new Now(5_000 * MILLI, 0);
     details.put("patience", patience.describe(now));
     assertThat(found("raft")).allMatch(each -> each.result() == Result.OK);

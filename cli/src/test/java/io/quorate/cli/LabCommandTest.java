@@ -30,8 +30,8 @@ class LabCommandTest {
 
   @Test
   void theNewestPageIsShown() throws IOException {
-    build("browser/target/web", 1_000);
-    Path newest = build("browser/target/fast/web", 3_000);
+    build("lab/page/target/web", 1_000);
+    Path newest = build("lab/page/target/fast/web", 3_000);
     build("lab", 2_000);
     assertThat(LabCommand.page(root)).isEqualTo(newest);
   }

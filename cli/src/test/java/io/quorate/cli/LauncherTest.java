@@ -97,6 +97,24 @@ final class LauncherTest {
     return jdk;
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"core/src/main/A.java", "storage/disk/src/main/A.java", "lab/page/pom.xml"})
+  void buildsAgainAfterAChange(String changed) throws Exception {
+    environment.put("JAVA_HOME", jdk("jdk 21", "21.0.4").toString());
+    environment.remove("QUORATE_BUILD");
+    Path built = folder.resolve("built");
+    executable(bin.resolve("mvn"), "#!/bin/sh\ntouch '" + built + "'\n");
+    run(tree, "./quorate");
+    assertThat(built).doesNotExist();
+
+    Files.createDirectories(tree.resolve(changed).getParent());
+    Files.createFile(tree.resolve(changed));
+    run(tree, "./quorate");
+
+    assertThat(built).exists();
+  }
+
   private static void executable(Path file, String script) throws IOException {
     Files.writeString(file, script);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -7,7 +7,7 @@ import com.google.inject.Injector;
 import com.google.inject.Stage;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.members.Membership;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.recovery.ForcedStart;

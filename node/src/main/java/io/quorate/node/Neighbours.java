@@ -5,7 +5,7 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.members.Membership;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Gateway;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.plugin.Network;

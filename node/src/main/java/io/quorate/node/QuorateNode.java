@@ -13,7 +13,7 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
-import io.quorate.core.members.Membership;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.BackupHealth;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ActorHost;

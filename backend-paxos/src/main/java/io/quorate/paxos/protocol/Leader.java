@@ -10,10 +10,6 @@ import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.group.Member;
-import io.quorate.core.lead.Handover;
-import io.quorate.core.lead.MemberSteps;
-import io.quorate.core.lead.Patience;
-import io.quorate.core.lead.QuorumSilence;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Effects;
@@ -24,9 +20,13 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.reads.ReadRounds;
-import io.quorate.core.room.FullDisks;
-import io.quorate.core.transfer.SnapshotTransfer;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.CheckQuorum;
+import io.quorate.core.quorum.FullDisks;
+import io.quorate.core.quorum.LeadershipTransfer;
+import io.quorate.core.quorum.MembershipChange;
+import io.quorate.core.quorum.ReadRounds;
+import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
@@ -52,10 +52,10 @@ final class Leader {
   private final NodeId self;
   private final List<Peer> peers = new ArrayList<>();
   private final ReadRounds rounds;
-  private final QuorumSilence silence;
+  private final CheckQuorum silence;
   private final FullDisks fullDisks;
-  private final Handover handover;
-  private final MemberSteps members;
+  private final LeadershipTransfer handover;
+  private final MembershipChange members;
   private final long firstSlot;
   private final long heartbeatNanos;
   private final long patienceNanos;
@@ -65,7 +65,7 @@ final class Leader {
   private @Nullable String resignation;
 
   /** What changes of the members depend on. */
-  private final class Ground implements MemberSteps.Ground {
+  private final class Ground implements MembershipChange.Ground {
     @Override
     public ConfigurationHistory configurations() {
       return log.configurations();
@@ -100,19 +100,19 @@ final class Leader {
       PaxosLog log,
       Quorums quorums,
       NodeId self,
-      Patience patience,
+      AdaptiveTimeout patience,
       Now now,
       Effects out) {
     this.config = config;
     this.log = log;
     this.quorums = quorums;
     this.self = self;
-    this.silence = new QuorumSilence(patience, now);
+    this.silence = new CheckQuorum(patience, now);
     this.fullDisks = new FullDisks(self);
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
     this.patienceNanos = config.timing().electionTimeoutMax().toNanos();
-    this.handover = new Handover("paxos transfer", patienceNanos);
-    this.members = new MemberSteps(new Ground(), 2L * config.pipeline().batchesInFlightMax());
+    this.handover = new LeadershipTransfer("paxos transfer", patienceNanos);
+    this.members = new MembershipChange(new Ground(), 2L * config.pipeline().batchesInFlightMax());
     this.rounds =
         new ReadRounds(
             (asker, requestId, slot, effects) ->
@@ -323,7 +323,7 @@ final class Leader {
     }
     Peer successor = mostSuitable(now);
     if (successor != null) { // whom the change takes out lets another one finish it
-      handover.begin(successor.node(), Handover.LEAVING, now, out);
+      handover.begin(successor.node(), LeadershipTransfer.LEAVING, now, out);
       advanceHandover(out);
     }
   }
@@ -383,7 +383,7 @@ final class Leader {
   /** Its own log needs a snapshot, which only a leader sends: lets another one lead. */
   void yieldTo(NodeId successor, Now now, Effects out) {
     if (!handover.isRunning() && of(successor) != null) {
-      handover.begin(successor, Handover.UNASKED, now, out);
+      handover.begin(successor, LeadershipTransfer.UNASKED, now, out);
       advanceHandover(out);
     }
   }
@@ -408,7 +408,7 @@ final class Leader {
     Peer target =
         wanted == null ? mostSuitable(now) : current.staysVoter(wanted) ? of(wanted) : null;
     if (target == null) {
-      Handover.refuse(requestId, wanted, out);
+      LeadershipTransfer.refuse(requestId, wanted, out);
       return;
     }
     handover.begin(target.node(), requestId, now, out);
@@ -481,7 +481,7 @@ final class Leader {
     Peer successor =
         (diskStalled || fullDisks.yields()) && !handover.isRunning() ? mostSuitable(now) : null;
     if (successor != null) {
-      handover.begin(successor.node(), Handover.UNASKED, now, out);
+      handover.begin(successor.node(), LeadershipTransfer.UNASKED, now, out);
       advanceHandover(out);
     }
     if (now.monotonicNanos() < heartbeatAtNanos) {

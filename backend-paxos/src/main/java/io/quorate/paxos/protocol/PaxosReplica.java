@@ -6,9 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.entries.Defects;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.lead.Patience;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogView;
@@ -24,7 +22,9 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.reads.ForwardedReads;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Defects;
+import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -70,7 +70,7 @@ public final class PaxosReplica implements ReplicaCore {
   private final PaxosLog log;
   private final Standing standing;
   private final Quorums quorums;
-  private final Patience patience;
+  private final AdaptiveTimeout patience;
   private final Proposer proposer;
   private final Acceptor acceptor;
   private final Learner learner;
@@ -99,7 +99,7 @@ public final class PaxosReplica implements ReplicaCore {
     this.standing = new Standing(self);
     this.quorums = new Quorums(config.acceptQuorum());
     this.patience =
-        new Patience(
+        new AdaptiveTimeout(
             timing.electionTimeoutMin().toNanos(),
             timing.electionTimeoutMax().toNanos(),
             timing.patienceMax().toNanos(),

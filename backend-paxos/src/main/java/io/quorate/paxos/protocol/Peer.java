@@ -3,8 +3,8 @@
 package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.transfer.CatchUp;
-import io.quorate.core.transfer.SnapshotTransfer;
+import io.quorate.core.quorum.CatchUp;
+import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.lead.Patience;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -14,6 +13,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
@@ -74,7 +74,7 @@ final class Proposer {
   private final PaxosLog log;
   private final Standing standing;
   private final Quorums quorums;
-  private final Patience patience;
+  private final AdaptiveTimeout patience;
   private final RandomGenerator random;
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
@@ -103,7 +103,7 @@ final class Proposer {
       PaxosLog log,
       Standing standing,
       Quorums quorums,
-      Patience patience,
+      AdaptiveTimeout patience,
       RandomGenerator random,
       long nonce) {
     this.config = config;

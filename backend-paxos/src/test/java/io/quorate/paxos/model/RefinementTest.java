@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever simulated replicas do is a step that the specification of Paxos allows. */
 final class RefinementTest {
-  private static final String PAXOS = "backend-paxos";
   private static final String PROTOCOL = "io.quorate.paxos.protocol.";
   private static final String FAULTS =
       "crash,pause,partition,flap,clog,slow,loss,kind,client,disk-stall,clock,takeover,reset";
@@ -69,7 +68,6 @@ final class RefinementTest {
     assertNotExplained(
         SourceMutant.named("tell before the sync what is accepted")
             .replace(
-                PAXOS,
                 PROTOCOL + "Acceptor",
                 "log.release(new Outgoing(from, accepted(message.ballot(), 0)));",
                 "out.send(new Outgoing(from, accepted(message.ballot(), 0)));"),
@@ -88,7 +86,6 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("propose what was accepted first")
                 .replace(
-                    PAXOS,
                     PROTOCOL + "Proposer",
                     "one.in() >= other.in() ? one : other",
                     "one.in() <= other.in() ? one : other"),
@@ -96,7 +93,6 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("count what the own disk lacks")
                 .replace(
-                    PAXOS,
                     PROTOCOL + "Leader",
                     "peer != null ? peer.through() : node.equals(self) ? log.durable() : 0",
                     "peer != null ? peer.through() : log.last()"),

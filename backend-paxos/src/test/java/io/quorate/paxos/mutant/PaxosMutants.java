@@ -8,7 +8,6 @@ import io.quorate.sim.rule.Rule;
 
 /** Rules without which Paxos is wrong; each is broken by itself. */
 final class PaxosMutants {
-  private static final String PAXOS = "backend-paxos";
   private static final String PROTOCOL = "io.quorate.paxos.protocol.";
   private static final String LOG = PROTOCOL + "log.PaxosLog";
   private static final String REPLICA = PROTOCOL + "PaxosReplica";
@@ -18,7 +17,7 @@ final class PaxosMutants {
   private PaxosMutants() {}
 
   private static SourceMutant mutant(String rule, String type, String before, String after) {
-    return SourceMutant.named(rule).replace(PAXOS, type, before, after);
+    return SourceMutant.named(rule).replace(type, before, after);
   }
 
   /** An acceptor takes a value of a ballot that it has promised away. */
@@ -29,12 +28,10 @@ final class PaxosMutants {
             "if (message.ballot() < log.promised()) {",
             "if (false) {")
         .replace(
-            PAXOS,
             REPLICA,
             "if (message.ballot() > log.promised() || !from.equals(log.promisedTo())) {",
             "if (message.ballot() > log.promised()) {")
-        .replace(
-            PAXOS, LOG, "Check.that(ballot >= promised, \"accepted in", "Check.that(true, \"in");
+        .replace(LOG, "Check.that(ballot >= promised, \"accepted in", "Check.that(true, \"in");
   }
 
   /** A promise leaves, and the next start knows nothing of it. */
@@ -228,9 +225,8 @@ final class PaxosMutants {
   static SourceMutant stalePromiseCounted() {
     return SourceMutant.named(
             "count a stale promise (rule: Count a promise only for the attempt that asked for it)")
-        .replace(PAXOS, PROPOSER, "promise.attempt() != open.attempt", "false")
+        .replace(PROPOSER, "promise.attempt() != open.attempt", "false")
         .replace(
-            PAXOS,
             PROPOSER,
             "Math.max(log.promised(), highestRequested)",
             "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
@@ -253,7 +249,6 @@ final class PaxosMutants {
             "if (breaksChain(value, values)) {",
             "if (false) {")
         .replace(
-            PAXOS,
             LOG,
             "      return links && accept(",
             """
@@ -274,7 +269,6 @@ final class PaxosMutants {
             "memory.isWhole() ? hard.renewals() : List.<Renewal>of()",
             "hard.renewals()")
         .replace(
-            PAXOS,
             LOG,
             "memory.isWhole() ? entries.everCommitted() : commit()",
             "entries.everCommitted()");

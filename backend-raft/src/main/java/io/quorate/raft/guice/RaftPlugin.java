@@ -3,7 +3,7 @@
 package io.quorate.raft.guice;
 
 import com.google.inject.Module;
-import io.quorate.core.lead.Rest;
+import io.quorate.core.quorum.Quiescence;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
@@ -75,7 +75,7 @@ public final class RaftPlugin implements BackendPlugin {
         section.duration("patience-max", Timing.patienceMax(election.max()), SHORTEST, LONGEST),
         section.duration("heartbeat-interval", byDefault.heartbeatInterval(), SHORTEST, LONGEST),
         section.duration("disk-stall-timeout", byDefault.diskStallTimeout(), SHORTEST, LONGEST),
-        section.duration("rest", byDefault.rest(), Rest.NONE, Rest.LONGEST));
+        section.duration("rest", byDefault.rest(), Quiescence.NONE, Quiescence.LONGEST));
   }
 
   private static Guarded guarded(ConfigSection section, ConfigSection shared) {

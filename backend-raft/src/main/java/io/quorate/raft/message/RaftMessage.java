@@ -106,7 +106,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *     does not say. The message so left after that echo, which the follower can date by its own
    *     clock
    * @param pauseNanos how much later than usual the leader's next sign of life comes; 0: it does
-   *     not, see {@link io.quorate.core.lead.Rest}
+   *     not, see {@link io.quorate.core.quorum.Quiescence}
    * @param entries dense from {@code prevSlot + 1}
    */
   record Append(

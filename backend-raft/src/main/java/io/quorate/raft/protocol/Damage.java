@@ -3,11 +3,11 @@
 package io.quorate.raft.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.entries.Defects;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.Defects;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;

@@ -9,11 +9,6 @@ import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
-import io.quorate.core.lead.Handover;
-import io.quorate.core.lead.MemberSteps;
-import io.quorate.core.lead.Patience;
-import io.quorate.core.lead.QuorumSilence;
-import io.quorate.core.lead.Rest;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Effects;
@@ -24,8 +19,13 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.reads.ReadRounds;
-import io.quorate.core.room.FullDisks;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.CheckQuorum;
+import io.quorate.core.quorum.FullDisks;
+import io.quorate.core.quorum.LeadershipTransfer;
+import io.quorate.core.quorum.MembershipChange;
+import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.ReadRounds;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
@@ -60,12 +60,12 @@ final class Leadership {
   private final Replicator replicator;
   private final ReadRounds rounds;
   private final FullDisks fullDisks;
-  private final Handover handover;
+  private final LeadershipTransfer handover;
   private final long firstSlotOfTerm;
   private final long heartbeatNanos;
   private final long patienceNanos;
-  private final QuorumSilence silence;
-  private final Rest rest;
+  private final CheckQuorum silence;
+  private final Quiescence rest;
 
   private long heartbeatAtNanos;
   private long uncommittedBytes;
@@ -74,11 +74,11 @@ final class Leadership {
   private long uncounted;
 
   private @Nullable String resignation;
-  private final MemberSteps members;
+  private final MembershipChange members;
   private long heardNanos;
 
   /** What changes of the members depend on. */
-  private final class Ground implements MemberSteps.Ground {
+  private final class Ground implements MembershipChange.Ground {
     @Override
     public ConfigurationHistory configurations() {
       return log.configurations();
@@ -112,7 +112,7 @@ final class Leadership {
       RaftConfig config,
       RaftLog log,
       Compaction snapshots,
-      Patience patience,
+      AdaptiveTimeout patience,
       NodeId self,
       List<NodeId> voted,
       long lastLoadId,
@@ -120,7 +120,7 @@ final class Leadership {
       Effects out) {
     this.config = config;
     this.log = log;
-    this.silence = new QuorumSilence(patience, now);
+    this.silence = new CheckQuorum(patience, now);
     this.self = self;
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
     this.patienceNanos = config.timing().electionTimeoutMax().toNanos();
@@ -134,15 +134,15 @@ final class Leadership {
             config.safeguards().leaseReads() ? config.leaseNanos() : 0);
     this.fullDisks = new FullDisks(self);
     this.rest =
-        new Rest(
+        new Quiescence(
             config.safeguards().leaseReads() ? 0 : config.timing().rest().toNanos(),
             heartbeatNanos,
             now);
-    this.handover = new Handover("raft §3.10 transfer", patienceNanos);
+    this.handover = new LeadershipTransfer("raft §3.10 transfer", patienceNanos);
     this.replicator =
         new Replicator(config, log, snapshots, rounds, fullDisks, self, lastLoadId, now);
     replicator.expectAgreement(voted);
-    this.members = new MemberSteps(new Ground(), 2L * config.pipeline().batchesInFlightMax());
+    this.members = new MembershipChange(new Ground(), 2L * config.pipeline().batchesInFlightMax());
     this.heardNanos = now.monotonicNanos();
     this.firstSlotOfTerm = log.lastSlot() + 1;
     appendControl(EntryKind.TAKEOVER, new byte[0], now);
@@ -331,7 +331,7 @@ final class Leadership {
     // Whom the change takes out lets another one finish it.
     Progress successor = mostSuitable(now);
     if (successor != null) {
-      beginHandover(successor, Handover.LEAVING, now, out);
+      beginHandover(successor, LeadershipTransfer.LEAVING, now, out);
     }
   }
 
@@ -430,7 +430,7 @@ final class Leadership {
   void yieldTo(NodeId successor, Now now, Effects out) {
     Progress target = replicator.of(successor);
     if (!handover.isRunning() && target != null) {
-      beginHandover(target, Handover.UNASKED, now, out);
+      beginHandover(target, LeadershipTransfer.UNASKED, now, out);
     }
   }
 
@@ -444,7 +444,7 @@ final class Leadership {
             ? mostSuitable(now)
             : configuration().staysVoter(wanted) ? replicator.of(wanted) : null;
     if (target == null) {
-      Handover.refuse(requestId, wanted, out);
+      LeadershipTransfer.refuse(requestId, wanted, out);
       return;
     }
     beginHandover(target, requestId, now, out);
@@ -549,7 +549,7 @@ final class Leadership {
     if (target == null) {
       return; // alone: a group of one, or nobody is there to take over
     }
-    beginHandover(target, Handover.UNASKED, now, out);
+    beginHandover(target, LeadershipTransfer.UNASKED, now, out);
   }
 
   /** Ends: refuses what waits. What was proposed may or may not survive. */

@@ -6,9 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.entries.Defects;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.lead.Patience;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
@@ -23,8 +21,10 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.reads.ForwardedReads;
-import io.quorate.core.reads.RoundEchoes;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Defects;
+import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.RoundEchoes;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage;
 import io.quorate.raft.message.RaftMessage.Append;
@@ -71,7 +71,7 @@ public final class RaftReplica implements ReplicaCore {
   private final NodeId self;
   private final RaftLog log;
   private final SoftState state;
-  private final Patience patience;
+  private final AdaptiveTimeout patience;
   private final Elections elections;
   private final AppendHandler appends;
   private final ForwardedReads forwardedReads;
@@ -98,7 +98,7 @@ public final class RaftReplica implements ReplicaCore {
     this.state = new SoftState(self);
     RaftConfig.Timing timing = config.timing();
     this.patience =
-        new Patience(
+        new AdaptiveTimeout(
             timing.electionTimeoutMin().toNanos(),
             timing.electionTimeoutMax().toNanos(),
             timing.patienceMax().toNanos(),

@@ -2,9 +2,9 @@
 
 package io.quorate.raft.protocol;
 
-import io.quorate.core.lead.Patience;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.raft.protocol.election.SoftState;
 import io.quorate.raft.protocol.log.RaftLog;
 import java.util.Collections;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What a replica shows of itself. */
-record StatusReport(RaftLog log, SoftState state, Patience patience) {
+record StatusReport(RaftLog log, SoftState state, AdaptiveTimeout patience) {
 
   ReplicaStatus status(String reason, @Nullable Leadership leading, Now now) {
     return new ReplicaStatus(

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever simulated replicas do is a step that the specification of Raft allows. */
 final class RefinementTest {
-  private static final String RAFT = "backend-raft";
   private static final String FAULTS =
       "crash,pause,partition,flap,clog,slow,loss,kind,client,disk-stall,clock,takeover,reset,members";
 
@@ -69,7 +68,6 @@ final class RefinementTest {
     assertNotExplained(
         SourceMutant.named("acknowledge before sync")
             .replace(
-                RAFT,
                 AppendHandler.class,
                 "log.release(new Outgoing(from, ok(",
                 "out.send(new Outgoing(from, ok("),
@@ -88,7 +86,6 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("commit what the own disk lacks")
                 .replace(
-                    RAFT,
                     "io.quorate.raft.protocol.Leadership",
                     "follower == null ? log.durable()",
                     "follower == null ? log.lastSlot()"),
@@ -96,7 +93,6 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("count entries of earlier terms")
                 .replace(
-                    RAFT,
                     "io.quorate.raft.protocol.Leadership",
                     "reached <= log.commit() || log.termAt(reached) != log.term()",
                     "reached <= log.commit()"),
@@ -104,7 +100,6 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("vote for shorter logs")
                 .replace(
-                    RAFT,
                     "io.quorate.raft.protocol.election.Elections",
                     "            && log.isCoveredBy(question.lastSlot(), question.lastTerm());",
                     ";"),

@@ -9,21 +9,19 @@ import io.quorate.sim.rule.Rule;
 
 /** Rules without which Raft, or what the runtime adds to it, is wrong; each is broken by itself. */
 final class RaftMutants {
-  private static final String RAFT = "backend-raft";
-  private static final String CORE = "core";
   private static final String REPLICA = "io.quorate.raft.protocol.RaftReplica";
   private static final String LEADERSHIP = "io.quorate.raft.protocol.Leadership";
   private static final String APPENDS = "io.quorate.raft.protocol.replication.AppendHandler";
   private static final String ELECTIONS = "io.quorate.raft.protocol.election.Elections";
   private static final String CONFIGURATION = "io.quorate.core.group.Configuration";
-  private static final String ENTRIES = "io.quorate.core.entries.EntryLog";
+  private static final String ENTRIES = "io.quorate.core.quorum.EntryLog";
   private static final String LOG = "io.quorate.raft.protocol.log.RaftLog";
   private static final String LENDER = "io.quorate.raft.protocol.repair.EntryLender";
-  private static final String ROUNDS = "io.quorate.core.reads.ReadRounds";
+  private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
   private static final String APPLIER = "io.quorate.core.apply.Applier";
   private static final String DOOR = "io.quorate.core.runtime.Door";
-  private static final String FULL_DISKS = "io.quorate.core.room.FullDisks";
+  private static final String FULL_DISKS = "io.quorate.core.quorum.FullDisks";
   private static final String WRITER = "io.quorate.core.runtime.LogWriter";
 
   private RaftMutants() {}
@@ -32,7 +30,6 @@ final class RaftMutants {
   static SourceMutant deafLeader() {
     return SourceMutant.named("take a stop of the leader for silence of its clients")
         .replace(
-            CORE,
             "io.quorate.core.runtime.SessionKeeper",
             "time.at(apply.timeFloorNanos(), nowNanos) - unheardNanos",
             "time.at(apply.timeFloorNanos(), nowNanos)");
@@ -42,14 +39,13 @@ final class RaftMutants {
   static SourceMutant votersUnread() {
     return SourceMutant.named(
             "campaign among old voters (rule: Know the voters before you campaign)")
-        .replace(RAFT, ELECTIONS, "log.membersUnread()", "false");
+        .replace(ELECTIONS, "log.membersUnread()", "false");
   }
 
   /** A candidate with a slow disk gives up before anybody could answer. */
   static SourceMutant timeoutBeforeOwnVote() {
     return SourceMutant.named("count the sync of the own vote against the voters")
         .replace(
-            RAFT,
             ELECTIONS,
             "open.count(state.self(), true);\n"
                 + "      deadlineNanos = now.monotonicNanos() + waitNanos;",
@@ -60,7 +56,6 @@ final class RaftMutants {
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")
         .replace(
-            "core",
             "io.quorate.core.runtime.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
@@ -70,7 +65,6 @@ final class RaftMutants {
   static SourceMutant wallClockBelieved() {
     return SourceMutant.named("believe a wall clock that jumps")
         .replace(
-            "core",
             "io.quorate.core.runtime.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ");
@@ -79,33 +73,31 @@ final class RaftMutants {
   /** What a write holds back leaves before it. */
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
-        .replace(
-            RAFT, APPENDS, "log.release(new Outgoing(from, ok(", "out.send(new Outgoing(from, ok(");
+        .replace(APPENDS, "log.release(new Outgoing(from, ok(", "out.send(new Outgoing(from, ok(");
   }
 
   /** Paper, §5.2: two candidates win the same term. */
   static SourceMutant twoVotes() {
     return SourceMutant.named("vote twice in a term")
-        .replace(RAFT, ELECTIONS, "given != null && !given.equals(from)", "given == from");
+        .replace(ELECTIONS, "given != null && !given.equals(from)", "given == from");
   }
 
   /** Paper, §5.4.1: a leader lacks what was committed. */
   static SourceMutant votesForShorterLogs() {
     return SourceMutant.named("vote for a shorter log")
-        .replace(RAFT, LOG, "return otherLastTerm > lastTerm()", "return otherLastTerm >= 0");
+        .replace(LOG, "return otherLastTerm > lastTerm()", "return otherLastTerm >= 0");
   }
 
   /** Paper, §5.3: entries are put behind others than those that the leader has before them. */
   static SourceMutant previousUnchecked() {
     return SourceMutant.named("append without comparing what is before")
-        .replace(RAFT, APPENDS, "!log.matches(prev, message.prevTerm())", "!log.has(prev)");
+        .replace(APPENDS, "!log.matches(prev, message.prevTerm())", "!log.has(prev)");
   }
 
   /** Paper, §5.3: what another leader left is taken for the entry of this one. */
   static SourceMutant conflictsKept() {
     return SourceMutant.named("keep entries that conflict")
         .replace(
-            RAFT,
             APPENDS,
             "if (log.termAt(slot) == entry.epoch()) {",
             "if (log.termAt(slot) <= entry.epoch()) {");
@@ -115,7 +107,6 @@ final class RaftMutants {
   static SourceMutant commitBeyondMessage() {
     return SourceMutant.named("commit beyond what the message proves")
         .replace(
-            RAFT,
             APPENDS,
             "Math.min(message.commit(), through)",
             "Math.min(message.commit(), log.lastSlot())");
@@ -125,7 +116,6 @@ final class RaftMutants {
   static SourceMutant minorityCommits() {
     return SourceMutant.named("commit on a minority")
         .replace(
-            CORE,
             CONFIGURATION,
             "return ascending[(n - 1) / 2];",
             "return ascending[Math.min(n - 1, n / 2 + 1)];");
@@ -135,7 +125,6 @@ final class RaftMutants {
   static SourceMutant truncateOnShortAppend() {
     return SourceMutant.named("truncate on a short append (rule: Truncate only what conflicts)")
         .replace(
-            RAFT,
             APPENDS,
             "    return news;\n",
             """
@@ -153,21 +142,20 @@ final class RaftMutants {
   static SourceMutant readBeforeNoop() {
     return SourceMutant.named(
             "skip the no-op before a read (rule: Commit an entry of your term before reading)")
-        .replace(CORE, ROUNDS, "private boolean servable;", "private boolean servable = true;");
+        .replace(ROUNDS, "private boolean servable;", "private boolean servable = true;");
   }
 
   /** A command that is logged again is executed again. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("drop dedupe at apply")
-        .replace(CORE, SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
+        .replace(SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
   }
 
   /** A bounded read is served however long nothing was heard. */
   static SourceMutant boundedWithoutBound() {
     return SourceMutant.named("serve a bounded read without its bound")
         .replace(
-            CORE,
-            "io.quorate.core.reads.ForwardedReads",
+            "io.quorate.core.quorum.ForwardedReads",
             "bounded.maxStaleness().toNanos() - staleNanos;",
             "bounded.maxStaleness().toNanos();");
   }
@@ -176,7 +164,6 @@ final class RaftMutants {
   static SourceMutant localBeforeIndex() {
     return SourceMutant.named("serve a local read before its index")
         .replace(
-            CORE,
             DOOR,
             "apply.offerLocalRead(call, local.minIndex());",
             "apply.offerLocalRead(call, 0);");
@@ -186,20 +173,14 @@ final class RaftMutants {
   static SourceMutant sessionsLost() {
     return SourceMutant.named("lose sessions in a snapshot")
         .replace(
-            CORE,
-            APPLIER,
-            "sessions = restored;",
-            "sessions = new SessionTable(restored.limits());");
+            APPLIER, "sessions = restored;", "sessions = new SessionTable(restored.limits());");
   }
 
   /** Sync and release are one event of the simulator: shown only by a death between them. */
   static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("release before sync (rule: Promise only what is durable)")
         .replace(
-            CORE,
-            WRITER,
-            "    store.write(group);\n",
-            "    sender.flush();\n    store.write(group);\n");
+            WRITER, "    store.write(group);\n", "    sender.flush();\n    store.write(group);\n");
   }
 
   /** A second restart finds a log that is long enough for the marker beside it. */
@@ -207,7 +188,6 @@ final class RaftMutants {
     return SourceMutant.named(
             "forget at a restart what is to be recovered (rule: Vote only with a whole log)")
         .replace(
-            RAFT,
             LOG,
             "new HardState(term, votedFor, memory).encode()",
             "new HardState(term, votedFor).encode()");
@@ -218,7 +198,7 @@ final class RaftMutants {
     return SourceMutant.named(
             "trust the commit marker after a lost tail (rule: Trust no description of a log that"
                 + " lost its tail)")
-        .replace(RAFT, LOG, "entries.ignoreCommitMarker();", "");
+        .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 
   /** The store reports a loss only until the next hard state is written. */
@@ -226,21 +206,20 @@ final class RaftMutants {
     return SourceMutant.named(
             "trust the commit marker at the second start after a lost tail (rule: Trust no"
                 + " description of a log that lost its tail)")
-        .replace(RAFT, LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
+        .replace(LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
   }
 
   /** §5.4.3: what was committed before a restart counts for nothing after it. */
   static SourceMutant commitsForgotten() {
     return SourceMutant.named(
             "forget at a restart what is committed (rule: Remember what is committed)")
-        .replace(CORE, ENTRIES, "return Math.max(commit, committedBefore);", "return commit;");
+        .replace(ENTRIES, "return Math.max(commit, committedBefore);", "return commit;");
   }
 
   /** Needs two candidates of one term, and a voter that restarts between their questions. */
   static SourceMutant voteBeforePersist() {
     return SourceMutant.named("vote before persist (rule: Promise only what is durable)")
         .replace(
-            RAFT,
             ELECTIONS,
             "log.release(new Outgoing(from, new VoteReply(",
             "out.send(new Outgoing(from, new VoteReply(");
@@ -250,7 +229,6 @@ final class RaftMutants {
   static SourceMutant voteNotWritten() {
     return SourceMutant.named("forget a vote in a known term (rule: Promise only what is durable)")
         .replace(
-            RAFT,
             LOG,
             "      votedFor = candidate;\n      hardStateChanged = true;",
             "      votedFor = candidate;");
@@ -261,7 +239,6 @@ final class RaftMutants {
     return SourceMutant.named(
             "join a round that is under way (rule: Serve a read by a later round)")
         .replace(
-            CORE,
             ROUNDS,
             "queued.add(new Waiting(null, readId));",
             "(flying.isEmpty() ? queued : flying).add(new Waiting(null, readId));");
@@ -276,7 +253,6 @@ final class RaftMutants {
   static SourceMutant readWithoutRound() {
     return SourceMutant.named("serve a read without a round (rule: Serve a read by a later round)")
         .replace(
-            CORE,
             ROUNDS,
             "case ReadConsistency.Linearizable linearizable -> false;",
             "case ReadConsistency.Linearizable linearizable -> true;");
@@ -285,40 +261,39 @@ final class RaftMutants {
   /** Needs an entry that is damaged on more than one disk, and a replica that never had it. */
   static SourceMutant damageDenied() {
     return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged entry)")
-        .replace(RAFT, LENDER, "answer.damaged().add(wanted);", "answer.absent().add(wanted);");
+        .replace(LENDER, "answer.damaged().add(wanted);", "answer.absent().add(wanted);");
   }
 
   /** A leader whose disk is full leads on, though others have room. */
   static SourceMutant fullLeaderStays() {
     return SourceMutant.named("lead on with a full disk")
-        .replace(CORE, FULL_DISKS, "return enough && full.contains(self);", "return false;");
+        .replace(FULL_DISKS, "return enough && full.contains(self);", "return false;");
   }
 
   /** Needs a successor that is elected, and serves, before the old leader hears of it. */
   static SourceMutant leaseKeptAcrossTransfer() {
     return SourceMutant.named("keep a lease across transfer (rule: Drop the lease with a handover)")
-        .replace(RAFT, LEADERSHIP, "rounds.forfeitLease();", "");
+        .replace(LEADERSHIP, "rounds.forfeitLease();", "");
   }
 
   /** The lease is only checked if the request for a vote itself raises the term. */
   static SourceMutant voteDuringLease() {
     return SourceMutant.named("vote during a lease (rule: Grant no vote during a lease)")
-        .replace(
-            RAFT, ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
+        .replace(ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
   }
 
   /** A replica that has lost its disk confirms the reads of a deposed leader. */
   static SourceMutant lostDiskEchoesRounds() {
     return SourceMutant.named(
             "echo a round after a lost disk (rule: Count no replica that may have lost its votes)")
-        .replace(RAFT, APPENDS, "log.votesLost() ? 0 : message.round()", "message.round()");
+        .replace(APPENDS, "log.votesLost() ? 0 : message.round()", "message.round()");
   }
 
   /** A replica that has lost its disk commits the writes of a deposed leader. */
   static SourceMutant lostDiskCounted() {
     return SourceMutant.named(
             "commit with a lost disk (rule: Count no replica that may have lost its votes)")
-        .replace(RAFT, LEADERSHIP, "follower.countedMatch()", "follower.match()");
+        .replace(LEADERSHIP, "follower.countedMatch()", "follower.match()");
   }
 
   /** Recovery ends while a member that was not asked can still be elected. */
@@ -326,7 +301,7 @@ final class RaftMutants {
     return SourceMutant.named(
             "recover under an uncommitted configuration (rule: Ask the voters of a committed"
                 + " configuration)")
-        .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
+        .replace("io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
   }
 
   /** Two recovering replicas wait for a commit that needs one of them. */
@@ -334,17 +309,13 @@ final class RaftMutants {
     return SourceMutant.named(
             "wait for a joint configuration (rule: Ask the voters of a committed configuration)")
         .replace(
-            RAFT,
-            "io.quorate.raft.protocol.HeadRepair",
-            "configurations.current().isJoint()",
-            "false");
+            "io.quorate.raft.protocol.HeadRepair", "configurations.current().isJoint()", "false");
   }
 
   /** One answer from each voter ends the recovery, so a term can be missed. */
   static SourceMutant termsAskedOnce() {
     return SourceMutant.named("ask for terms once (rule: Ask twice after a lost disk)")
         .replace(
-            RAFT,
             "io.quorate.raft.protocol.HeadRepair",
             "silent.removeAll(confirmed);",
             "silent.removeAll(answered);");
@@ -353,7 +324,7 @@ final class RaftMutants {
   /** A duplicate of a voter's first answer counts as its second. */
   static SourceMutant repeatedTermReplyCounted() {
     return SourceMutant.named("count a repeated TermReply (rule: Ask twice after a lost disk)")
-        .replace(RAFT, "io.quorate.raft.protocol.HeadRepair", "round == answered.size()", "true");
+        .replace("io.quorate.raft.protocol.HeadRepair", "round == answered.size()", "true");
   }
 
   /** A vote that was requested before the candidate lost its disk counts afterwards. */
@@ -361,15 +332,14 @@ final class RaftMutants {
     return SourceMutant.named(
             "count a vote for an earlier start (rule: Count a vote only for the process that asked"
                 + " for it)")
-        .replace(RAFT, ELECTIONS, "reply.nonce() != 0 && reply.nonce() != nonce", "false");
+        .replace(ELECTIONS, "reply.nonce() != 0 && reply.nonce() != nonce", "false");
   }
 
   /** A member that comes back without its memory is taken for the one it was. */
   static SourceMutant greetingUnheard() {
     return SourceMutant.named("do not look at the greeting")
         .replace(
-            CORE,
-            "io.quorate.core.greeting.Recollection",
+            "io.quorate.core.group.peers.Recollection",
             "if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {",
             "if (who != null) {");
   }
@@ -378,12 +348,10 @@ final class RaftMutants {
   static SourceMutant oldVotersNotAsked() {
     return SourceMutant.named("do not ask the old voters (rule: Ask old and new voters)")
         .replace(
-            CORE,
             CONFIGURATION,
             "return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;",
             "return reached;")
         .replace(
-            CORE,
             CONFIGURATION,
             "majorityHolds(next, holds) && (!isJoint() || majorityHolds(last, holds))",
             "majorityHolds(next, holds)");
@@ -393,7 +361,6 @@ final class RaftMutants {
   static SourceMutant newVotersNotAsked() {
     return SourceMutant.named("do not ask the new voters (rule: Ask old and new voters)")
         .replace(
-            CORE,
             CONFIGURATION,
             "return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;",
             "return isJoint() ? majorityReached(last, valueOf) : reached;");
@@ -406,14 +373,13 @@ final class RaftMutants {
     return SourceMutant.named(
             "take up a configuration when it is applied (rule: Obey the latest configuration in the"
                 + " log)")
-        .replace(RAFT, LEADERSHIP, latest, applied)
-        .replace(RAFT, ELECTIONS, latest, applied)
+        .replace(LEADERSHIP, latest, applied)
+        .replace(ELECTIONS, latest, applied)
         .replace(
-            RAFT,
             REPLICA,
             "log.configurations().current().has(from)",
             "log.configurations().at(log.commit()).configuration().has(from)")
-        .replace(CORE, MemberMutants.GREETING, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
+        .replace(MemberMutants.GREETING, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
   }
 
   /** Dissertation, §4.1: a leader changes the members before it knows what is committed. */
@@ -422,7 +388,6 @@ final class RaftMutants {
             "change the members before the term's first entry (rule: Commit an entry of your term"
                 + " before reading)")
         .replace(
-            RAFT,
             LEADERSHIP,
             "members.refusal(wanted, !handover.isRunning() && rounds.isServable())",
             "members.refusal(wanted, !handover.isRunning())");
@@ -433,13 +398,13 @@ final class RaftMutants {
     return SourceMutant.named(
             "take the term of a removed replica (rule: Refuse candidates while the leader is"
                 + " heard)")
-        .replace(RAFT, ELECTIONS, "return !question.transfer()", "return false");
+        .replace(ELECTIONS, "return !question.transfer()", "return false");
   }
 
   /** A leader minds a damaged entry only if its own state machine needs it. */
   static SourceMutant onlyOwnNeeds() {
     return SourceMutant.named(
             "feed nobody until the next snapshot (rule: Let another lead who has what is needed)")
-        .replace(RAFT, REPLICA, "unneeded(now), now", "applied, now");
+        .replace(REPLICA, "unneeded(now), now", "applied, now");
   }
 }

@@ -21,13 +21,13 @@ final class BackupMutantsTest implements MutantSuite {
     return List.of(
         MutantCase.story(
             SourceMutant.named("delete the parts after the manifest was sent")
-                .replace("backend-s3", BucketBackups.class, SENT, ""),
+                .replace(BucketBackups.class, SENT, ""),
             LostAnswersTest.class,
             "aBackupThatIsInterruptedDuringItsManifestKeepsItsParts",
             "manifest and part"),
         MutantCase.story(
             SourceMutant.named("delete the snapshot after the root was sent")
-                .replace("backend-s3", RestoredRoot.class, SENT, ""),
+                .replace(RestoredRoot.class, SENT, ""),
             LostAnswersTest.class,
             "aRestoreThatIsInterruptedDuringItsRootKeepsItsSnapshot",
             "root, manifest and part"));

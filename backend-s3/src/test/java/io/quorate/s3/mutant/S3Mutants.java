@@ -11,7 +11,6 @@ import io.quorate.sim.rule.Rule;
  * broken by itself.
  */
 final class S3Mutants {
-  private static final String S3 = "backend-s3";
   private static final String PROTOCOL = "io.quorate.s3.protocol.";
   private static final String CLAIM = PROTOCOL + "claim.Claim";
   private static final String PIPELINE = PROTOCOL + "append.Pipeline";
@@ -27,7 +26,6 @@ final class S3Mutants {
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")
         .replace(
-            "core",
             "io.quorate.core.runtime.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
@@ -37,7 +35,6 @@ final class S3Mutants {
   static SourceMutant wallClockBelieved() {
     return SourceMutant.named("believe a wall clock that jumps")
         .replace(
-            "core",
             "io.quorate.core.runtime.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ");
@@ -47,7 +44,6 @@ final class S3Mutants {
   static SourceMutant nothingDoubted() {
     return SourceMutant.named("believe a root to be gone at once (rule: Doubt what would halt you)")
         .replace(
-            S3,
             PROTOCOL + "store.Doubt",
             "return times > 1 && sentNanos - firstNanos >= PATIENCE_NANOS;",
             "return true;");
@@ -57,7 +53,6 @@ final class S3Mutants {
   static SourceMutant strangersSuspected() {
     return SourceMutant.named("suspect an unheard leader (rule: Hear the leader before missing it)")
         .replace(
-            S3,
             PROTOCOL + "LeaderContact",
             "long listensSince = Math.max(heardNanos, registry.settledNanos());",
             "long listensSince = heardNanos;");
@@ -72,7 +67,6 @@ final class S3Mutants {
   static SourceMutant sealsDeleted() {
     return SourceMutant.named("delete seals (rule: Keep the seal that ends an epoch)")
         .replace(
-            S3,
             PUBLISHER,
             "deletions.add(site.keys().slot(segment.epoch(), slot), now, out);",
             """
@@ -87,7 +81,6 @@ final class S3Mutants {
   static SourceMutant deletedBeforeWatermark() {
     return SourceMutant.named("delete before watermark (rule: Raise the watermark before deleting)")
         .replace(
-            S3,
             PUBLISHER,
             "    replacement = started;\n    started.send(now, out);",
             """
@@ -106,14 +99,12 @@ final class S3Mutants {
   static SourceMutant freshEtag() {
     return SourceMutant.named(
             "take over with a fresh ETag (rule: Replace the root that you read first)")
-        .replace(S3, CLAIM, "return !ended && view.isCurrent(basis);", "return !ended;")
+        .replace(CLAIM, "return !ended && view.isCurrent(basis);", "return !ended;")
         .replace(
-            S3,
             CLAIM,
             "if (!ended && !view.isCurrent(basis) && !isMine()) {",
             "if (!ended && view.known().epoch() != basis.epoch() && !isMine()) {")
         .replace(
-            S3,
             CLAIM,
             "    volley.stop();\n    Root next =\n        basis.takenOver(",
             """
@@ -126,7 +117,6 @@ final class S3Mutants {
                     view.known().takenOver(
             """)
         .replace(
-            S3,
             CLAIM,
             "new Replacement(store, basis, etag, next, this);",
             "new Replacement(store, view.known(), String.valueOf(view.etag()), next, this);");
@@ -147,7 +137,6 @@ final class S3Mutants {
     return SourceMutant.named(
             "seal as verdict without the root (rule: Ask the root about seals and gaps)")
         .replace(
-            S3,
             EPOCH_END,
             "    confirming = true;\n",
             """
@@ -163,7 +152,6 @@ final class S3Mutants {
     return SourceMutant.named(
             "serve a read without the root (rule: Check the root after a read has come)")
         .replace(
-            S3,
             READS,
             "case ReadConsistency.Linearizable linearizable -> false;",
             "case ReadConsistency.Linearizable linearizable -> true;");
@@ -174,7 +162,6 @@ final class S3Mutants {
     return SourceMutant.named(
             "read without the barrier (rule: Wait for what was sent before a read)")
         .replace(
-            S3,
             READS,
             "return sent ? sentSlot.getAsLong() :",
             "return sent && false ? sentSlot.getAsLong() :");
@@ -184,17 +171,14 @@ final class S3Mutants {
   static SourceMutant boundedWithoutBarrier() {
     return SourceMutant.named(
             "serve bounded reads without the barrier (rule: Wait for what was sent before a read)")
-        .replace(S3, READS, "|| isOlderThanBound(consistency, now));", ");");
+        .replace(READS, "|| isOlderThanBound(consistency, now));", ");");
   }
 
   /** A successor does not wait for the lease before it. */
   static SourceMutant noLeaseWait() {
     return SourceMutant.named("skip the lease wait (rule: Wait out the old lease)")
         .replace(
-            S3,
-            LEADERSHIP,
-            "long wait = site.config().leaseWaitNanos(leaseMillis);",
-            "long wait = 0;");
+            LEADERSHIP, "long wait = site.config().leaseWaitNanos(leaseMillis);", "long wait = 0;");
   }
 
   /** The lease is renewed from when the answer came, not from when the slot first left. */
@@ -202,7 +186,6 @@ final class S3Mutants {
     return SourceMutant.named(
             "renew a lease from a retry (rule: Count a lease from the first sending)")
         .replace(
-            S3,
             PIPELINE,
             "leader.onStored(oldest.slot, oldest.firstSentNanos, now, out);",
             "leader.onStored(oldest.slot, now.monotonicNanos(), now, out);");
@@ -212,7 +195,6 @@ final class S3Mutants {
   static SourceMutant pullBelowEpoch() {
     return SourceMutant.named("pull below the last epoch (rule: Link by hash and epoch)")
         .replace(
-            S3,
             PROTOCOL + "log.LogMark",
             "&& entry.epoch() >= epoch && entry.parentHash().equals(hash)",
             "");
@@ -222,12 +204,10 @@ final class S3Mutants {
   static SourceMutant otherBytes() {
     return SourceMutant.named("reuse a slot with other bytes (rule: Send the same bytes again)")
         .replace(
-            S3,
             PIPELINE,
             "new ObjectRequest.Create(slot.key, slot.bytes),",
             "new ObjectRequest.Create(slot.key, slot.attempts == 1 ? slot.bytes : other(slot)),")
         .replace(
-            S3,
             PIPELINE,
             "  private boolean isMoot(Slot slot) {",
             """
@@ -260,25 +240,22 @@ final class S3Mutants {
   /** Replacements of the root carry no nonce. */
   static SourceMutant noNonce() {
     return SourceMutant.named("no nonce (rule: Give each root a new nonce)")
-        .replace(S3, CLAIM, "            site.draw(),\n", "            new java.util.UUID(0, 0),\n")
-        .replace(S3, PUBLISHER, "site.draw()", "new java.util.UUID(0, 0)");
+        .replace(CLAIM, "            site.draw(),\n", "            new java.util.UUID(0, 0),\n")
+        .replace(PUBLISHER, "site.draw()", "new java.util.UUID(0, 0)");
   }
 
   /** A process that restarts goes on in the epoch that its node owned before. */
   static SourceMutant oldEpoch() {
     return SourceMutant.named("restart into the old epoch (rule: Take a new epoch at each start)")
         .replace(
-            S3,
             PROTOCOL + "store.Site",
             "        draw(seat.random()),\n",
             "        new UUID(0, seat.self().value().hashCode()),\n")
         .replace(
-            S3,
             FOLLOWING,
             "claim(\"epoch \" + root.epoch() + \" was owned by this node before\", now, out);",
             "follow(why, now, out);")
         .replace(
-            S3,
             FOLLOWING,
             "    reads.onEnd(sentNanos, log.committed().slot(), now, out);\n",
             """
@@ -290,8 +267,7 @@ final class S3Mutants {
                 }
                 reads.onEnd(sentNanos, log.committed().slot(), now, out);
             """)
-        .replace(
-            S3, LEADERSHIP, "            && log.head().slot() + 1 == root.open().start(),", ",");
+        .replace(LEADERSHIP, "            && log.head().slot() + 1 == root.open().start(),", ",");
   }
 
   /** A snapshot that a leader published before its death passes for a sign of life. */
@@ -299,7 +275,6 @@ final class S3Mutants {
     return SourceMutant.named(
             "trust who wrote the root (rule: Take over only from a silent leader)")
         .replace(
-            S3,
             FOLLOWING,
             "if (root.epoch() > state.epoch()) {",
             "trust(\"a new root\", now); if (root.epoch() > state.epoch()) {");

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated replicas conclude only what the specification of S3 lets them. */
 final class RefinementTest {
-  private static final String S3 = "backend-s3";
 
   /** What was noticed in the world of a seed; null if all was explained. */
   static final class Worlds implements LongFunction<@Nullable String> {
@@ -62,7 +61,6 @@ final class RefinementTest {
     assertNotExplained(
         SourceMutant.named("acknowledge out of order")
             .replace(
-                S3,
                 "io.quorate.s3.protocol.append.Pipeline",
                 "while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt) {",
                 "while (!closed && oldest != null && oldest.slot <= slot.slot) {"),
@@ -75,7 +73,6 @@ final class RefinementTest {
     assertNotExplained(
         SourceMutant.named("take a seal for a verdict")
             .replace(
-                S3,
                 "io.quorate.s3.protocol.EpochEnd",
                 "    confirming = true;\n",
                 "    if (!confirming) { end(sealedAt, now, out); return; }\n"),

@@ -3,7 +3,7 @@
 package io.quorate.vsr.guice;
 
 import com.google.inject.Module;
-import io.quorate.core.lead.Rest;
+import io.quorate.core.quorum.Quiescence;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.plugin.BackendPlugin;
@@ -66,7 +66,7 @@ public final class VsrPlugin implements BackendPlugin {
         section.duration("heartbeat-interval", timing.heartbeatInterval(), SHORTEST, LONGEST);
     Duration stall =
         section.duration("disk-stall-timeout", timing.diskStallTimeout(), SHORTEST, LONGEST);
-    Duration rest = section.duration("rest", timing.rest(), Rest.NONE, Rest.LONGEST);
+    Duration rest = section.duration("rest", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
     int drift =
         shared.number(
             "clock-drift-max-permille", (int) Math.round(byDefault.clockDriftMax() * 1000), 0, 500);

@@ -176,7 +176,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * @param echoedRound highest round that the primary knows this backup to have echoed
    * @param sentNanos the primary's monotonic clock, echoed
    * @param pauseNanos how much later than usual the next sign of life comes; 0: it does not, see
-   *     {@link io.quorate.core.lead.Rest}
+   *     {@link io.quorate.core.quorum.Quiescence}
    */
   record Commit(
       long view,

@@ -3,8 +3,8 @@
 package io.quorate.vsr.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.lead.InFlight;
 import io.quorate.core.log.Entry;
+import io.quorate.core.quorum.InFlight;
 
 /** What a primary knows of one backup. */
 final class Peer {

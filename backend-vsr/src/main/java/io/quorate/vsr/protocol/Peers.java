@@ -4,11 +4,11 @@ package io.quorate.vsr.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.ConfigurationHistory;
-import io.quorate.core.lead.MemberSteps;
-import io.quorate.core.lead.Rest;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.room.FullDisks;
+import io.quorate.core.quorum.FullDisks;
+import io.quorate.core.quorum.MembershipChange;
+import io.quorate.core.quorum.Quiescence;
 import io.quorate.vsr.protocol.group.Group;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.ArrayList;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * What a primary knows of the others in its view: how far each is, when it was heard, whose disk is
  * full, and so who had better lead.
  */
-final class Peers implements MemberSteps.Ground {
+final class Peers implements MembershipChange.Ground {
   private final VsrLog log;
   private final Group group;
   private final long patienceNanos;
   private final long bytesMax;
   private final FullDisks fullDisks;
-  private final Rest rest;
+  private final Quiescence rest;
   private final TreeMap<NodeId, Peer> peers = new TreeMap<>();
   private long nowNanos;
 
@@ -38,7 +38,7 @@ final class Peers implements MemberSteps.Ground {
    * @param bytesMax ops that may be on their way to one of them
    * @param rest says whose silence counts
    */
-  Peers(VsrLog log, Group group, long patienceNanos, long bytesMax, Rest rest, Now now) {
+  Peers(VsrLog log, Group group, long patienceNanos, long bytesMax, Quiescence rest, Now now) {
     this.rest = rest;
     this.bytesMax = bytesMax;
     this.log = log;

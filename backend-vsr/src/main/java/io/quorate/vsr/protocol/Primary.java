@@ -8,11 +8,6 @@ import io.quorate.core.check.Check;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.lead.Handover;
-import io.quorate.core.lead.MemberSteps;
-import io.quorate.core.lead.Patience;
-import io.quorate.core.lead.QuorumSilence;
-import io.quorate.core.lead.Rest;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -25,7 +20,12 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.reads.ReadRounds;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.CheckQuorum;
+import io.quorate.core.quorum.LeadershipTransfer;
+import io.quorate.core.quorum.MembershipChange;
+import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.ReadRounds;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.GetPrepares;
@@ -59,18 +59,18 @@ final class Primary {
   private final VsrLog log;
   private final Group group;
   private final GroupClock clock;
-  private final MemberSteps members;
+  private final MembershipChange members;
   private final Supplier supplier;
   private final SnapshotSupplier snapshots;
   private final Checkpoints checkpoints;
   private final ReadRounds rounds;
-  private final Handover handover;
+  private final LeadershipTransfer handover;
   private final Peers peers;
   private final long inherited;
   private final long heartbeatNanos;
   private final long patienceNanos;
-  private final QuorumSilence silence;
-  private final Rest rest;
+  private final CheckQuorum silence;
+  private final Quiescence rest;
   private final SignsOfLife signs;
   private final long openAtNanos;
 
@@ -90,11 +90,11 @@ final class Primary {
       Group group,
       Supplier supplier,
       Checkpoints checkpoints,
-      Patience patience,
+      AdaptiveTimeout patience,
       long commit,
       Now now,
       Effects out) {
-    this.silence = new QuorumSilence(patience, now);
+    this.silence = new CheckQuorum(patience, now);
     this.config = config;
     this.log = log;
     this.group = group;
@@ -104,7 +104,7 @@ final class Primary {
         new GroupClock(group.members().size(), config.safeguards().clockToleranceMax().toNanos());
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
     this.patienceNanos = config.patienceMaxNanos();
-    this.handover = new Handover("vsr §4.2 handover", patienceNanos);
+    this.handover = new LeadershipTransfer("vsr §4.2 handover", patienceNanos);
     this.snapshots = new SnapshotSupplier(log, config.snapshots().chunkBytes(), patienceNanos);
     this.rounds =
         new ReadRounds(
@@ -112,7 +112,7 @@ final class Primary {
                 effects.send(new Outgoing(asker, new ReadIndexReply(log.view(), requestId, op))),
             config.safeguards().leaseReads() ? config.leaseNanos() : 0);
     this.rest =
-        new Rest(
+        new Quiescence(
             config.safeguards().leaseReads() ? 0 : config.timing().rest().toNanos(),
             heartbeatNanos,
             now);
@@ -120,7 +120,7 @@ final class Primary {
         new Peers(
             log, group, patienceNanos, 2 * config.pipeline().uncommittedBytesMax(), rest, now);
     this.signs = new SignsOfLife(log, peers, rounds, checkpoints);
-    this.members = new MemberSteps(peers, 2L * config.pipeline().batchesInFlightMax());
+    this.members = new MembershipChange(peers, 2L * config.pipeline().batchesInFlightMax());
     this.inherited = log.last();
     this.openAtNanos = now.monotonicNanos() + patienceNanos;
     for (long op = log.commit() + 1; op <= log.last(); op++) {
@@ -349,7 +349,7 @@ final class Primary {
     // Whom the change takes out lets another one finish it.
     NodeId successor = peers.mostSuitable(now);
     if (successor != null) {
-      beginHandover(successor, Handover.LEAVING, now, out);
+      beginHandover(successor, LeadershipTransfer.LEAVING, now, out);
     }
   }
 
@@ -551,7 +551,7 @@ final class Primary {
     NodeId successor =
         peers.hasMoreRoom() && !handover.isRunning() ? peers.mostSuitable(now) : null;
     if (successor != null) {
-      beginHandover(successor, Handover.UNASKED, now, out);
+      beginHandover(successor, LeadershipTransfer.UNASKED, now, out);
     }
     openIfReady(now, out);
     silence.excuse(rest.pausedUntilNanos());

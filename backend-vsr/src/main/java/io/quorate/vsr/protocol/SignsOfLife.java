@@ -5,7 +5,7 @@ package io.quorate.vsr.protocol;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.reads.ReadRounds;
+import io.quorate.core.quorum.ReadRounds;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.statetransfer.Checkpoints;

@@ -2,9 +2,9 @@
 
 package io.quorate.vsr.protocol;
 
-import io.quorate.core.lead.Patience;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.statetransfer.Checkpoints;
 import io.quorate.vsr.protocol.viewchange.SoftState;
@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What a replica shows of itself. */
-record StatusReport(VsrLog log, SoftState state, Patience patience, Checkpoints checkpoints) {
+record StatusReport(
+    VsrLog log, SoftState state, AdaptiveTimeout patience, Checkpoints checkpoints) {
 
   ReplicaStatus status(boolean awaitsSnapshot, @Nullable Primary leading, Now now) {
     boolean transfers = state.status() == Status.VIEW_CHANGE && awaitsSnapshot;

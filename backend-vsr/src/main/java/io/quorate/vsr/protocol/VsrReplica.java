@@ -6,9 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.entries.Defects;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.lead.Patience;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
@@ -23,7 +21,9 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.reads.ForwardedReads;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Defects;
+import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
@@ -75,7 +75,7 @@ public final class VsrReplica implements ReplicaCore {
   private final VsrLog log;
   private final GroupNews news;
   private final SoftState state;
-  private final Patience patience;
+  private final AdaptiveTimeout patience;
   private final ViewChange viewChange;
   private final Missing missing;
   private final Following following;
@@ -113,7 +113,7 @@ public final class VsrReplica implements ReplicaCore {
     this.news = new GroupNews(log, group);
     this.state = new SoftState(self);
     this.patience =
-        new Patience(
+        new AdaptiveTimeout(
             config.patienceMinNanos(),
             config.patienceMaxNanos(),
             config.timing().patienceMax().toNanos(),

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever simulated replicas do is a step that the specification of VSR allows. */
 final class RefinementTest {
-  private static final String VSR = "backend-vsr";
   private static final String CHOICE = "io.quorate.vsr.protocol.viewchange.LogChoice";
   private static final String FAULTS =
       "crash,pause,partition,flap,clog,slow,loss,kind,client,disk-stall,clock,takeover,reset";
@@ -65,12 +64,10 @@ final class RefinementTest {
     assertNotExplained(
         SourceMutant.named("choose the log by length")
             .replace(
-                VSR,
                 CHOICE,
                 "if (change.lastNormalView() == latest) {",
                 "if (change.lastNormalView() <= latest) {")
             .replace(
-                VSR,
                 CHOICE,
                 "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
                 "true,"),
@@ -89,15 +86,13 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("acknowledge before sync")
                 .replace(
-                    "core",
-                    "io.quorate.core.entries.EntryLog",
+                    "io.quorate.core.quorum.EntryLog",
                     "out.persist(write, released);",
                     "out.persist(write, List.of());\n    released.forEach(out::send);"),
             "to "),
         arguments(
             SourceMutant.named("commit before a quorum")
                 .replace(
-                    VSR,
                     "io.quorate.vsr.protocol.Primary",
                     "long reached = group.replicated(peers::match);",
                     "long reached = log.durable();"),
@@ -105,13 +100,11 @@ final class RefinementTest {
         arguments(
             SourceMutant.named("go on as primary after a restart")
                 .replace(
-                    VSR,
                     "io.quorate.vsr.protocol.viewchange.ViewChange",
                     "abdicate(\"restarted as the primary of view \" + log.view(), now, out);",
                     "gathering.chosen = true; state.become(Status.VIEW_CHANGE, null, \"\");"
                         + " announce(out);")
                 .replace(
-                    VSR,
                     "io.quorate.vsr.protocol.viewchange.LogGathering",
                     "private boolean chosen;",
                     "boolean chosen;"),

@@ -32,7 +32,7 @@ final class DisasterMutantsTest implements MutantSuite {
     all.add(
         new MutantCase(
             SourceMutant.named("keep the founders of a restored group in the first term")
-                .replace("backend-vsr", Group.class, "if (view < VIEWS ||", "if (true ||"),
+                .replace(Group.class, "if (view < VIEWS ||", "if (true ||"),
             new MutantCase.Worlds(Histories.class, 1, 10),
             "not within"));
     return all;

@@ -12,8 +12,6 @@ import io.quorate.sim.rule.Rule;
  * what the protocol does, not that it stumbles.
  */
 final class VsrMutants {
-  private static final String VSR = "backend-vsr";
-  private static final String CORE = "core";
   private static final String PROTOCOL = "io.quorate.vsr.protocol.";
   private static final String REPLICA = PROTOCOL + "VsrReplica";
   private static final String PRIMARY = PROTOCOL + "Primary";
@@ -23,7 +21,7 @@ final class VsrMutants {
   private static final String INSTALLER = PROTOCOL + "viewchange.LogInstaller";
   private static final String LOG = PROTOCOL + "log.VsrLog";
   private static final String MESSAGE = "io.quorate.vsr.message.VsrMessage";
-  private static final String ROUNDS = "io.quorate.core.reads.ReadRounds";
+  private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
 
   private VsrMutants() {}
@@ -32,8 +30,7 @@ final class VsrMutants {
   static SourceMutant fullPrimaryStays() {
     return SourceMutant.named("lead on with a full disk")
         .replace(
-            CORE,
-            "io.quorate.core.room.FullDisks",
+            "io.quorate.core.quorum.FullDisks",
             "return enough && full.contains(self);",
             "return false;");
   }
@@ -42,7 +39,6 @@ final class VsrMutants {
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")
         .replace(
-            "core",
             "io.quorate.core.runtime.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
@@ -52,12 +48,10 @@ final class VsrMutants {
   static SourceMutant wallClockBelieved() {
     return SourceMutant.named("believe wall clocks that jump")
         .replace(
-            "core",
             "io.quorate.core.runtime.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ")
         .replace(
-            "backend-vsr",
             "io.quorate.vsr.protocol.clock.GroupClock",
             "begun.follow(shownNanos, now.monotonicNanos())",
             "shownNanos");
@@ -68,7 +62,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "enter a later view within a lease (rule: Outwait a lease before entering a later"
                 + " view)")
-        .replace(VSR, REPLICA, "if (viewChange.postpones(from, message, now)) {", "if (false) {");
+        .replace(REPLICA, "if (viewChange.postpones(from, message, now)) {", "if (false) {");
   }
 
   /** VRR §4.1 step 5: the primary commits what only it has. */
@@ -76,7 +70,6 @@ final class VsrMutants {
     return SourceMutant.named(
             "commit before a quorum (rule: Count acknowledgements in their own view)")
         .replace(
-            VSR,
             PRIMARY,
             "long reached = group.replicated(peers::match);",
             "long reached = log.durable();");
@@ -87,7 +80,6 @@ final class VsrMutants {
     return SourceMutant.named(
             "truncate, then fetch (rule: Keep the old log until the new one is installed)")
         .replace(
-            VSR,
             INSTALLER,
             "    log.install(chosen, agreed, readBackAt(agreed));\n",
             """
@@ -100,8 +92,7 @@ final class VsrMutants {
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
         .replace(
-            CORE,
-            "io.quorate.core.entries.EntryLog",
+            "io.quorate.core.quorum.EntryLog",
             "out.persist(write, released);",
             "out.persist(write, List.of());\n    released.forEach(out::send);");
   }
@@ -109,7 +100,7 @@ final class VsrMutants {
   /** A command that is logged again is executed again. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("drop dedupe at apply")
-        .replace(CORE, SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
+        .replace(SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
   }
 
   /** VRR §4.2 step 3: the longest log wins, whatever the view in which it was whole. */
@@ -121,7 +112,6 @@ final class VsrMutants {
   static SourceMutant noCommitNoLog() {
     return SourceMutant.named("take commit 0 for none (rule: Choose the log by view before length)")
         .replace(
-            VSR,
             CHOICE,
             "LogShape log = longest(canon);",
             """
@@ -137,24 +127,21 @@ final class VsrMutants {
     return SourceMutant.named(
             "PrepareOk without view (rule: Count acknowledgements in their own view)")
         .replace(
-            VSR,
             REPLICA,
             "if (message.view() < log.view()) {",
             "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
         .replace(
-            VSR,
             PRIMARY,
             "Check.that(op <= log.last(), \"op %s acknowledged beyond the last, %s\", op,"
                 + " log.last());",
             "")
-        .replace(VSR, PRIMARY, "own == null || own.equals(hash),", "true,");
+        .replace(PRIMARY, "own == null || own.equals(hash),", "true,");
   }
 
   /** A log is offered to a view that its owner may forget. */
   static SourceMutant offerBeforePersist() {
     return SourceMutant.named("persist the view after sending (rule: Promise only what is durable)")
         .replace(
-            VSR,
             VIEW_CHANGE,
             """
                 if (!log.muted()) {
@@ -174,14 +161,13 @@ final class VsrMutants {
   /** A view is entered, its messages leave, and it is not written. */
   static SourceMutant viewNotWritten() {
     return SourceMutant.named("forget a view (rule: Promise only what is durable)")
-        .replace(VSR, LOG, "    view = later;\n    superblockChanged = true;", "    view = later;");
+        .replace(LOG, "    view = later;\n    superblockChanged = true;", "    view = later;");
   }
 
   /** The log of a view is installed, and it is not written of which view it is. */
   static SourceMutant normalViewNotWritten() {
     return SourceMutant.named("forget whose log was installed (rule: Promise only what is durable)")
         .replace(
-            VSR,
             LOG,
             "    lastNormalView = view;\n"
                 + "    superblockChanged = true;\n"
@@ -195,7 +181,6 @@ final class VsrMutants {
     return SourceMutant.named(
             "join a round that is under way (rule: Serve a read by a later round)")
         .replace(
-            CORE,
             ROUNDS,
             "queued.add(new Waiting(null, readId));",
             "(flying.isEmpty() ? queued : flying).add(new Waiting(null, readId));");
@@ -205,7 +190,6 @@ final class VsrMutants {
   static SourceMutant voteMoves() {
     return SourceMutant.named("enter a view alone (rule: Vote without changing the view)")
         .replace(
-            VSR,
             VIEW_CHANGE,
             "propose(Math.max(campaign, log.view() + 1), now, out);",
             "enter(log.view() + 1, \"on its own\", now, out);");
@@ -215,16 +199,15 @@ final class VsrMutants {
   static SourceMutant recoveringVotes() {
     return SourceMutant.named(
             "a recovering replica votes (rule: Take no part with an uncertain log)")
-        .replace(VSR, LOG, "    return muted;\n", "    return false;\n");
+        .replace(LOG, "    return muted;\n", "    return false;\n");
   }
 
   /** VRR §4.3: a replica whose disk is lost takes part as if it were new. */
   static SourceMutant lostDiskVotes() {
     return SourceMutant.named(
             "a replica without its disk votes (rule: Recover a lost disk from a quorum)")
-        .replace(VSR, LOG, "    return muted;\n", "    return false;\n")
+        .replace(LOG, "    return muted;\n", "    return false;\n")
         .replace(
-            VSR,
             REPLICA,
             "if (log.incarnations().diskLost()) {\n      viewChange.explain",
             "if (log.muted()) {\n      viewChange.explain");
@@ -234,7 +217,6 @@ final class VsrMutants {
   static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("release before sync (rule: Promise only what is durable)")
         .replace(
-            CORE,
             "io.quorate.core.runtime.LogWriter",
             "    store.write(group);\n",
             "    sender.flush();\n    store.write(group);\n");
@@ -245,7 +227,6 @@ final class VsrMutants {
     return SourceMutant.named(
             "a snapshot makes sure of the log (rule: Take no part with an uncertain log)")
         .replace(
-            VSR,
             PROTOCOL + "Following",
             "log.lastNormalView() == log.view() && (!log.muted() || recovery.follows());\n"
                 + "    SnapshotRef",
@@ -256,7 +237,6 @@ final class VsrMutants {
   static SourceMutant anyAnswerSuffices() {
     return SourceMutant.named("recover by one answer (rule: Recover a lost disk from a quorum)")
         .replace(
-            VSR,
             PROTOCOL + "recovery.Amnesia",
             "answers.size() >= group.quorums().viewChange()",
             "!answers.isEmpty()");
@@ -266,14 +246,13 @@ final class VsrMutants {
   static SourceMutant incarnationsForgotten() {
     return SourceMutant.named(
             "count what an earlier incarnation offered (rule: Number each recovery)")
-        .replace(VSR, GATHERING, "    dropOutdated(out);\n", "");
+        .replace(GATHERING, "    dropOutdated(out);\n", "");
   }
 
   /** What is damaged counts as never had. */
   static SourceMutant corruptNacks() {
     return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged op)")
         .replace(
-            VSR,
             MESSAGE,
             """
                   if (op <= log.base() || faulty.contains(op)) {
@@ -293,7 +272,6 @@ final class VsrMutants {
   static SourceMutant readWithoutRound() {
     return SourceMutant.named("serve a read without a round (rule: Serve a read by a later round)")
         .replace(
-            CORE,
             ROUNDS,
             "case ReadConsistency.Linearizable linearizable -> false;",
             "case ReadConsistency.Linearizable linearizable -> true;");
@@ -305,7 +283,6 @@ final class VsrMutants {
             "serve a read before what was inherited (rule: Commit what was inherited before"
                 + " reading)")
         .replace(
-            VSR,
             PRIMARY,
             "if (!rounds.isServable() && log.commit() >= inherited) {",
             "if (!rounds.isServable()) {");
@@ -315,8 +292,7 @@ final class VsrMutants {
   static SourceMutant greetingUnheard() {
     return SourceMutant.named("do not look at the greeting")
         .replace(
-            CORE,
-            "io.quorate.core.greeting.Recollection",
+            "io.quorate.core.group.peers.Recollection",
             "if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {",
             "if (who != null) {");
   }
@@ -326,7 +302,6 @@ final class VsrMutants {
     return SourceMutant.named(
             "do not ask the old voters (rule: Let the old voters end with the change)")
         .replace(
-            VSR,
             PRIMARY,
             "return next == null || reached < at || group",
             "return next != null && group.isReplicated(next, at, peers::match)\n"
@@ -338,8 +313,7 @@ final class VsrMutants {
   static SourceMutant newVotersNotAsked() {
     return SourceMutant.named(
             "do not ask the new voters (rule: Let the old voters end with the change)")
-        .replace(
-            VSR, PRIMARY, "return next == null || reached < at", "return next != null || true");
+        .replace(PRIMARY, "return next == null || reached < at", "return next != null || true");
   }
 
   /** VRR §7: a primary changes the members before it has committed what it inherited. */
@@ -348,7 +322,6 @@ final class VsrMutants {
             "change the members before what was inherited (rule: Commit what was inherited before"
                 + " reading)")
         .replace(
-            VSR,
             PRIMARY,
             "open && rounds.isServable() && log.nextVoters() == null;",
             "open && log.nextVoters() == null;");
@@ -360,20 +333,18 @@ final class VsrMutants {
             "prepare behind the configuration of other voters (rule: Let the old voters end with"
                 + " the change)")
         .replace(
-            VSR,
             PRIMARY,
             "        || log.nextVoters() != null\n        || log.last() - log.commit() >= config",
             "        || log.last() - log.commit() >= config")
-        .replace(
-            VSR, PRIMARY, "    if (!open\n        || log.nextVoters() != null\n", "    if (!open\n")
-        .replace(VSR, PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
+        .replace(PRIMARY, "    if (!open\n        || log.nextVoters() != null\n", "    if (!open\n")
+        .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
   }
 
   /** A view begins among the members of before, though the log names others. */
   static SourceMutant membersUnread() {
     return SourceMutant.named(
             "lead the old members (rule: Know the members before the view begins)")
-        .replace(VSR, GATHERING, "!log.membersUnread()", "true");
+        .replace(GATHERING, "!log.membersUnread()", "true");
   }
 
   /** The target is applied to a log that is older or newer than the superblock. */
@@ -382,7 +353,6 @@ final class VsrMutants {
             "keep the target after a lost tail (rule: Trust no description of a log that lost its"
                 + " tail)")
         .replace(
-            VSR,
             LOG,
             "entries.ignoreCommitMarker();",
             "entries.ignoreCommitMarker();\n      restoreTarget(found.target());");
@@ -393,7 +363,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "trust the commit marker after a lost tail (rule: Trust no description of a log that"
                 + " lost its tail)")
-        .replace(VSR, LOG, "entries.ignoreCommitMarker();", "");
+        .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 
   /** A former primary gives its backups ops that it had truncated. */
@@ -401,20 +371,20 @@ final class VsrMutants {
     return SourceMutant.named(
             "supply ops as the primary after a lost tail (rule: Trust no description of a log that"
                 + " lost its tail)")
-        .replace(VSR, REPLICA, "log.muted() && group.leads(log.view())", "false");
+        .replace(REPLICA, "log.muted() && group.leads(log.view())", "false");
   }
 
   /** A primary that has committed its own removal keeps its lease. */
   static SourceMutant removedPrimaryStays() {
     return SourceMutant.named("lead after the own removal (rule: Step down when removed)")
-        .replace(VSR, REPLICA, "primary != null && !group.has(self)", "false");
+        .replace(REPLICA, "primary != null && !group.has(self)", "false");
   }
 
   /** Old voters that missed the commit of a change let a replica recover. */
   static SourceMutant recoveredAmongOldVoters() {
     return SourceMutant.named(
             "recover during an open change (rule: Recover in no configuration that may have ended)")
-        .replace(VSR, PRIMARY, "peers.halfHaveEchoed(next.voters(), asked + 1)", "true");
+        .replace(PRIMARY, "peers.halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
   /** An answer from a voter that was removed counts for a quorum of the new voters. */
@@ -422,7 +392,6 @@ final class VsrMutants {
     return SourceMutant.named(
             "keep answers of earlier voters (rule: Count only answers of the present voters)")
         .replace(
-            VSR,
             PROTOCOL + "recovery.Amnesia",
             "number = firstView + 1;\n      answers.clear();",
             "number = firstView + 1;");
@@ -432,14 +401,13 @@ final class VsrMutants {
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
             "reuse an incarnation (rule: Count only answers of the present voters)")
-        .replace(VSR, PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
+        .replace(PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
   }
 
   /** A restart during a recovery goes back to a lower number than a member may know. */
   static SourceMutant incarnationRestartsAtOne() {
     return SourceMutant.named("forget the requested incarnation (rule: Number each recovery)")
         .replace(
-            VSR,
             PROTOCOL + "recovery.Amnesia",
             "number = incarnations.numberOf(group.self()) + 1;",
             "number = 1;");

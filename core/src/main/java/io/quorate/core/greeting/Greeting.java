@@ -3,6 +3,7 @@
 package io.quorate.core.greeting;
 
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Announcement;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What two replicas tell each other first, and the rule by which both find out whether one of them
- * has lost its memory. Pure.
- *
- * <p>Starting point: {@link io.quorate.core.greeting.Recollection}.
+ * The values that two replicas exchange in their handshake, as {@code Transport} passes them. The
+ * logic is in {@code io.quorate.core.group.peers}.
  */
 @NullMarked
 package io.quorate.core.greeting;

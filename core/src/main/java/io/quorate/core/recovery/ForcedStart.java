@@ -4,6 +4,7 @@ package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
@@ -14,7 +15,6 @@ import io.quorate.core.log.LogHead;
 import io.quorate.core.log.Numbering;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.members.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;

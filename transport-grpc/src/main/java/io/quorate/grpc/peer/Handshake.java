@@ -4,12 +4,12 @@ package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
-import io.quorate.core.greeting.Announcement;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Announcement;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;

@@ -4,7 +4,6 @@ package io.quorate.paxos.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.ChainHash;
@@ -22,6 +21,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
+import io.quorate.core.quorum.EntryLog;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import io.quorate.paxos.protocol.log.HardState.Ahead;
 import io.quorate.paxos.protocol.log.HardState.Renewal;

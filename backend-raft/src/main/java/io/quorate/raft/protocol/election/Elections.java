@@ -5,13 +5,13 @@ package io.quorate.raft.protocol.election;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.lead.Patience;
-import io.quorate.core.lead.Rest;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Quiescence;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
@@ -39,7 +39,7 @@ public final class Elections {
   private final RaftConfig config;
   private final RaftLog log;
   private final SoftState state;
-  private final Patience patience;
+  private final AdaptiveTimeout patience;
   private final RandomGenerator random;
   private final long nonce;
   private final long timeoutMaxNanos;
@@ -62,7 +62,7 @@ public final class Elections {
       RaftConfig config,
       RaftLog log,
       SoftState state,
-      Patience patience,
+      AdaptiveTimeout patience,
       RandomGenerator random,
       long nonce) {
     this.config = config;
@@ -151,7 +151,7 @@ public final class Elections {
       patience.heard(now.monotonicNanos() - heardNanos, now);
     }
     heardTerm = log.term();
-    long pause = Math.min(pauseNanos, Rest.LONGEST.toNanos());
+    long pause = Math.min(pauseNanos, Quiescence.LONGEST.toNanos());
     heardNanos = now.monotonicNanos() + pause;
     unanswered = 0;
     state.contact(heardNanos);

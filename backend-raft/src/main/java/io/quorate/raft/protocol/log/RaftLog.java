@@ -4,7 +4,6 @@ package io.quorate.raft.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.ChainHash;
@@ -20,6 +19,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.quorum.EntryLog;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,9 +4,9 @@ package io.quorate.raft.protocol.replication;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.core.lead.InFlight;
-import io.quorate.core.transfer.CatchUp;
-import io.quorate.core.transfer.SnapshotTransfer;
+import io.quorate.core.quorum.CatchUp;
+import io.quorate.core.quorum.InFlight;
+import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.raft.RaftConfig;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import io.quorate.core.protocol.Forgotten;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.transfer.SnapshotReceiver;
+import io.quorate.core.quorum.SnapshotReceiver;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
 import io.quorate.raft.message.RaftMessage.SnapshotChunk;

@@ -3,7 +3,6 @@
 package io.quorate.vsr.protocol.statetransfer;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.entries.Defects;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
@@ -11,6 +10,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.Defects;
 import io.quorate.vsr.message.VsrMessage.GetPrepares;
 import io.quorate.vsr.protocol.group.Group;
 import io.quorate.vsr.protocol.log.VsrLog;

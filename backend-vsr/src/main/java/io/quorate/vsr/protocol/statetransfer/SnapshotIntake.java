@@ -8,7 +8,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.transfer.SnapshotReceiver;
+import io.quorate.core.quorum.SnapshotReceiver;
 import io.quorate.vsr.message.LogShape;
 import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.StateChunk;

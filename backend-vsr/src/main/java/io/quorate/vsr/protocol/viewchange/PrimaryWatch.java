@@ -2,9 +2,9 @@
 
 package io.quorate.vsr.protocol.viewchange;
 
-import io.quorate.core.lead.Patience;
-import io.quorate.core.lead.Rest;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Quiescence;
 import io.quorate.vsr.VsrConfig;
 import java.util.random.RandomGenerator;
 
@@ -17,7 +17,7 @@ final class PrimaryWatch {
   private static final int BACK_OFF_MAX = 4;
 
   private final VsrConfig config;
-  private final Patience patience;
+  private final AdaptiveTimeout patience;
   private final RandomGenerator random;
   private long deadlineNanos = Long.MAX_VALUE;
   private long quietSinceNanos;
@@ -26,7 +26,7 @@ final class PrimaryWatch {
   private long heardView;
   private int failures;
 
-  PrimaryWatch(VsrConfig config, Patience patience, RandomGenerator random) {
+  PrimaryWatch(VsrConfig config, AdaptiveTimeout patience, RandomGenerator random) {
     this.config = config;
     this.patience = patience;
     this.random = random;
@@ -92,7 +92,7 @@ final class PrimaryWatch {
    * @param pauseNanos how much later than usual it will speak again
    */
   void hear(long view, long pauseNanos, Now now) {
-    long pause = Math.min(pauseNanos, Rest.LONGEST.toNanos());
+    long pause = Math.min(pauseNanos, Quiescence.LONGEST.toNanos());
     quietSinceNanos = now.monotonicNanos() + pause;
     if (heardView == view) {
       patience.heard(now.monotonicNanos() - heardNanos, now);

@@ -4,13 +4,13 @@ package io.quorate.vsr.protocol.viewchange;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.core.lead.Patience;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
@@ -54,7 +54,7 @@ public final class ViewChange {
       Group group,
       SoftState state,
       Loads loads,
-      Patience patience,
+      AdaptiveTimeout patience,
       RandomGenerator random) {
     this.log = log;
     this.group = group;

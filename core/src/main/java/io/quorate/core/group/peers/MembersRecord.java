@@ -1,0 +1,229 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.greeting.Start;
+import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Member;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica keeps of its group beside the log, as readable text with a checksum in its last
+ * line:
+ *
+ * <pre>
+ * format=1
+ * members=n1 n2 n3
+ * generation=0
+ * first=1
+ * starts=5f0c… 99a1…
+ * met.n2=0 4 17ee… 1200      generation, number and id of its start, acknowledged slot
+ * aside=…                    why this replica takes no part
+ * place=60 0 0 02000…        once the members have changed, or it is to join: see {@link Place}
+ * line=7d20…                 if the group was made of a survivor by force
+ * id=5c1e…                   the group id, once it is known
+ * checksum=1d2c3b4a
+ * </pre>
+ *
+ * @param place in the group
+ * @param aside null while it may take part
+ */
+record MembersRecord(
+    Place place,
+    Starts starts,
+    SortedMap<NodeId, Met> met,
+    @Nullable String aside,
+    GroupIdentity identity) {
+  private static final int FORMAT = 1;
+  private static final String PLACE = "place";
+  private static final String LINE = "line";
+  private static final String ID = "id";
+  private static final String MET = "met.";
+  private static final HexFormat HEX = HexFormat.of();
+
+  MembersRecord {
+    met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
+  }
+
+  /** Creates the record of a replica that has met no peer and knows no group id. */
+  MembersRecord(Place place, Starts starts) {
+    this(place, starts, new TreeMap<>(), null, GroupIdentity.UNKNOWN);
+  }
+
+  MembersRecord with(GroupIdentity changed) {
+    return new MembersRecord(place, starts, met, aside, changed);
+  }
+
+  MembersRecord with(Starts changed) {
+    return new MembersRecord(place, changed, met, aside, identity);
+  }
+
+  MembersRecord with(NodeId peer, Met last) {
+    SortedMap<NodeId, Met> changed = new TreeMap<>(met);
+    changed.put(peer, last);
+    return new MembersRecord(place, starts, changed, aside, identity);
+  }
+
+  /** What was known of those who are no members any more is forgotten. */
+  MembersRecord with(Place changed) {
+    SortedMap<NodeId, Met> known = new TreeMap<>(met);
+    if (changed.slot() > place.slot()) {
+      known.keySet().removeIf(peer -> !changed.committed().has(peer));
+    }
+    return new MembersRecord(changed, starts, known, aside, identity);
+  }
+
+  List<NodeId> members() {
+    return place.committed().members().stream().map(Member::node).toList();
+  }
+
+  MembersRecord aside(String why) {
+    return new MembersRecord(place, starts, met, why.replaceAll("\\R", " "), identity);
+  }
+
+  byte[] encode() {
+    StringBuilder text = new StringBuilder();
+    line(text, "format", Integer.toString(FORMAT));
+    line(text, "members", String.join(" ", members().stream().map(NodeId::value).toList()));
+    line(text, "generation", Long.toString(starts.generation()));
+    line(text, "first", Long.toString(starts.first()));
+    line(text, "starts", String.join(" ", starts.ids().stream().map(HEX::toHexDigits).toList()));
+    met.forEach((peer, last) ->
+        line(
+            text,
+            MET + peer,
+            last.last().generation()
+                + " "
+                + last.last().number()
+                + " "
+                + HEX.toHexDigits(last.last().id())
+                + " "
+                + last.acknowledgedSlot()));
+    if (aside != null) {
+      line(text, "aside", aside);
+    }
+    if (!place.equals(Place.founding(place.committed())) || !place.isMember()) {
+      line(
+          text,
+          PLACE,
+          place.slot()
+              + " "
+              + place.since()
+              + " "
+              + place.expectedAfter()
+              + " "
+              + (place.committed().members().isEmpty()
+                  ? ""
+                  : HEX.formatHex(place.committed().encode())));
+    }
+    if (place.line() != 0) {
+      line(text, LINE, HEX.toHexDigits(place.line()));
+    }
+    if (identity.isKnown()) {
+      line(text, ID, identity.toString());
+    }
+    line(text, "checksum", checksum(text.toString()));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static void line(StringBuilder text, String name, String value) {
+    text.append(name).append('=').append(value).append('\n');
+  }
+
+  /**
+   * Reads what {@link #encode} wrote.
+   *
+   * @throws IllegalArgumentException it is damaged or of another format; says what is wrong
+   */
+  static MembersRecord decode(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (String line : text.lines().toList()) {
+      int equals = line.indexOf('=');
+      if (equals > 0) {
+        fields.put(line.substring(0, equals), line.substring(equals + 1));
+      }
+    }
+    int end = text.lastIndexOf("checksum=");
+    if (end < 0 || !checksum(text.substring(0, end)).equals(fields.get("checksum"))) {
+      throw new IllegalArgumentException("it is damaged: its checksum does not match");
+    }
+    String format = fields.get("format");
+    if (!Integer.toString(FORMAT).equals(format)) {
+      throw new IllegalArgumentException(
+          "it has format " + format + ", this release reads format " + FORMAT);
+    }
+    SortedMap<NodeId, Met> met = new TreeMap<>();
+    fields.forEach((name, value) -> {
+      if (name.startsWith(MET)) {
+        String[] parts = value.split(" ");
+        Start last = new Start(number(parts[0]), number(parts[1]), id(parts[2]));
+        met.put(NodeId.of(name.substring(MET.length())), new Met(last, number(parts[3])));
+      }
+    });
+    return new MembersRecord(
+        place(fields),
+        new Starts(
+            number(fields.get("generation")),
+            number(fields.get("first")),
+            words(fields.get("starts")).stream().map(MembersRecord::id).toList()),
+        met,
+        fields.get("aside"),
+        GroupIdentity.parse(fields.getOrDefault(ID, "0")));
+  }
+
+  private static Place place(Map<String, String> fields) {
+    List<String> told = words(fields.get(PLACE));
+    if (told.isEmpty()) {
+      return Place.founding(
+          Configuration.ofVoters(words(fields.get("members")).stream().map(NodeId::of).toList()));
+    }
+    return new Place(
+        number(told.get(0)),
+        told.size() < 4 ? Configuration.UNKNOWN : Configuration.decode(HEX.parseHex(told.get(3))),
+        number(told.get(1)),
+        number(told.get(2)),
+        fields.containsKey(LINE) ? id(String.valueOf(fields.get(LINE))) : 0);
+  }
+
+  private static List<String> words(@Nullable String line) {
+    List<String> words = new ArrayList<>();
+    for (String word : line == null ? new String[0] : line.split(" ")) {
+      if (!word.isEmpty()) {
+        words.add(word);
+      }
+    }
+    return words;
+  }
+
+  private static long number(@Nullable String text) {
+    if (text == null) {
+      throw new IllegalArgumentException("it lacks a line");
+    }
+    return Long.parseLong(text);
+  }
+
+  private static long id(String text) {
+    return HexFormat.fromHexDigitsToLong(text);
+  }
+
+  private static String checksum(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return HEX.toHexDigits((int) crc.getValue());
+  }
+}

@@ -1,0 +1,67 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.greeting.Start;
+import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.port.SmallFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the members of a group that begins with a backup remember of each other from before their
+ * first start: one of which the folder was not made from the same backup in the same restore does
+ * not know the start in which the others met it, and takes no part. So no majority can go on
+ * without the restored state while a member that has it can tell.
+ */
+public final class RestoredMembers {
+  private RestoredMembers() {}
+
+  /**
+   * Makes the record of one member.
+   *
+   * @param restore number of the restore, the same for all members; later ones have higher numbers
+   * @param backup sum of what was restored
+   */
+  public static void write(
+      SmallFile file, NodeId self, List<NodeId> members, long restore, byte[] backup) {
+    List<NodeId> sorted = new ArrayList<>(members);
+    sorted.sort(null);
+    SortedMap<NodeId, Met> met = new TreeMap<>();
+    for (NodeId other : sorted) {
+      if (!other.equals(self)) {
+        met.put(other, new Met(new Start(restore, 1, startOf(other, restore, backup)), 0));
+      }
+    }
+    Starts own = new Starts(restore, 1, List.of(startOf(self, restore, backup)));
+    // All members derive the same new id, and so differ from the old group before they first start.
+    GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
+    Place place = Place.founding(Configuration.ofVoters(sorted));
+    file.replace(new MembersRecord(place, own, met, null, identity).encode());
+  }
+
+  private static long startOf(NodeId node, long restore, byte[] backup) {
+    return derive(node.value(), restore, backup);
+  }
+
+  private static long derive(String purpose, long restore, byte[] backup) {
+    try {
+      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(restore).flip());
+      sha256.update(backup);
+      return ByteBuffer.wrap(sha256.digest(purpose.getBytes(StandardCharsets.UTF_8))).getLong();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

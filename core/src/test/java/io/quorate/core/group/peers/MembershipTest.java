@@ -1,0 +1,335 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.protocol.ReplicaStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class MembershipTest {
+  private static final NodeId A = NodeId.of("a");
+  private static final NodeId B = NodeId.of("b");
+  private static final NodeId C = NodeId.of("c");
+  private static final List<NodeId> ALL = List.of(A, B, C);
+
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  /** A folder that lasts, and the replica on it. */
+  private final class Machine {
+    private final NodeId self;
+    private byte @Nullable [] disk;
+    private boolean full;
+    private long lastSlot;
+    private Role role = Role.FOLLOWER;
+    private List<ReplicaStatus.Peer> peers = List.of();
+    private Membership replica;
+
+    Machine(NodeId self) {
+      this.self = self;
+      replica = start();
+    }
+
+    Membership start() {
+      replica =
+          Membership.read(
+              new SmallFile() {
+                @Override
+                public byte @Nullable [] read() {
+                  return disk;
+                }
+
+                @Override
+                public void replace(byte[] bytes) {
+                  if (full) {
+                    throw new StorageFault("full");
+                  }
+                  disk = bytes;
+                }
+              },
+              self,
+              ALL,
+              random.nextLong());
+      replica.begin(this::status);
+      return replica;
+    }
+
+    private ReplicaStatus status() {
+      return new ReplicaStatus(self, role, "", 1, null, "", 1, lastSlot, lastSlot, lastSlot, peers);
+    }
+
+    /** Both greet, as over a connection. */
+    boolean talksTo(Machine other) {
+      Greeting here = replica.greeting(other.self);
+      Greeting there = other.replica.greeting(self);
+      String refused = replica.meet(other.self, there);
+      String refusedThere = other.replica.meet(self, here);
+      return refused == null && refusedThere == null;
+    }
+  }
+
+  private final Machine a = new Machine(A);
+  private final Machine b = new Machine(B);
+
+  @Test
+  void replicasOfANewGroupAreWelcomeHoweverOftenTheyStart() {
+    for (int i = 0; i < 3 * Starts.KEPT_MAX; i++) {
+      assertThat(a.talksTo(b)).isTrue();
+      a.start();
+      if (i % 3 == 0) {
+        b.start();
+      }
+    }
+    assertThat(a.replica.aside()).isNull();
+    assertThat(b.replica.aside()).isNull();
+  }
+
+  @Test
+  void anOlderCopyOfAFolderTakesNoPartHoweverOftenItStarts() {
+    byte @Nullable [] copy = a.disk;
+    a.start();
+    assertThat(a.talksTo(b)).isTrue();
+
+    a.disk = copy;
+    a.start();
+
+    assertThat(a.talksTo(b)).isFalse();
+    assertThat(a.replica.aside())
+        .contains("empty, or older than the replica: b remembers start 2")
+        .contains("quorate recover --amnesia");
+    assertThat(b.replica.aside()).isNull();
+    for (int i = 0; i < 2 * Starts.KEPT_MAX; i++) {
+      a.start();
+      assertThat(a.replica.aside()).isNotNull();
+      assertThat(a.talksTo(b)).isFalse();
+    }
+  }
+
+  @Test
+  void anEmptyFolderInThePlaceOfAKnownOneTakesNoPart() {
+    assertThat(a.talksTo(b)).isTrue();
+
+    a.disk = null;
+    a.start();
+    b.start();
+
+    assertThat(a.talksTo(b)).isFalse();
+    assertThat(a.replica.aside()).contains("b remembers start 1");
+  }
+
+  @Test
+  void aCopyOfTheSameStartIsKnownByTheLogThatItLacks() {
+    assertThat(a.talksTo(b)).isTrue();
+    byte @Nullable [] copy = a.disk;
+    b.role = Role.LEADER;
+    b.lastSlot = 90;
+    b.peers = List.of(new ReplicaStatus.Peer(A, "", 100, 0));
+    b.replica.parted(A);
+    b.role = Role.FOLLOWER;
+    b.start();
+
+    a.disk = copy;
+    a.lastSlot = 89;
+    a.start();
+    assertThat(a.talksTo(b)).isFalse();
+    assertThat(a.replica.aside()).contains("up to slot 90", "ends at slot 89");
+
+    a.disk = copy;
+    a.lastSlot = 90;
+    a.start();
+    assertThat(a.talksTo(b)).isTrue();
+  }
+
+  @Test
+  void whoWasRecoveredIsWelcomeAndItsOldDiskIsNot() {
+    assertThat(a.talksTo(b)).isTrue();
+    final byte @Nullable [] old = a.disk;
+    recover(a, 100);
+    assertThat(a.talksTo(b)).isTrue();
+    a.role = Role.FOLLOWER;
+    a.start();
+    assertThat(a.talksTo(b)).isTrue();
+
+    a.disk = old;
+    a.start();
+    assertThat(a.talksTo(b)).isFalse();
+  }
+
+  @Test
+  void aClockThatWentBackDoesNotKeepARecoveredReplicaOut() {
+    assertThat(a.talksTo(b)).isTrue();
+    recover(a, 1_000_000);
+    assertThat(a.talksTo(b)).isTrue();
+    recover(a, 100);
+
+    assertThat(a.talksTo(b)).isTrue();
+    a.role = Role.FOLLOWER;
+    assertThat(a.talksTo(b)).isTrue();
+    a.start();
+    assertThat(a.talksTo(b)).isTrue();
+  }
+
+  private static void recover(Machine machine, long wallSeconds) {
+    SmallFile file =
+        new SmallFile() {
+          @Override
+          public byte @Nullable [] read() {
+            return null;
+          }
+
+          @Override
+          public void replace(byte[] bytes) {
+            machine.disk = bytes;
+          }
+        };
+    Membership.writeAfterLostDisk(file, ALL, wallSeconds);
+    machine.role = Role.RECOVERING;
+    machine.start();
+  }
+
+  @Test
+  void aReplicaOfAnOlderReleaseIsWelcome() {
+    assertThat(a.talksTo(b)).isTrue();
+
+    assertThat(b.replica.meet(A, Greeting.NOTHING)).isNull();
+    a.start();
+    assertThat(a.talksTo(b)).isTrue();
+  }
+
+  @Test
+  void aFullDiskKeepsNobodyApart() {
+    assertThat(a.talksTo(b)).isTrue();
+    b.full = true;
+    a.start();
+    assertThat(a.talksTo(b)).isTrue();
+    b.start();
+    assertThat(a.talksTo(b)).isTrue();
+  }
+
+  /** Another list in the configuration changes nothing: what the folder knows counts. */
+  @Test
+  void membersAreThoseOfTheFolder() {
+    SmallFile file = new Kept(a.disk);
+
+    Membership again = Membership.read(file, A, List.of(A), 1);
+
+    assertThat(again.isNew()).isFalse();
+    assertThat(again.configuration()).isEqualTo(Configuration.ofVoters(ALL));
+  }
+
+  /** It joined later than others know: what they do not know yet is no removal. */
+  @Test
+  void whoLostItsDiskIsNotTakenForRemovedByThoseWhoLag() {
+    Configuration without = Configuration.ofVoters(List.of(A, C));
+    assertThat(a.replica.committed(48, without)).isTrue();
+    recover(b, 1_700_000_000);
+    b.start();
+    assertThat(a.talksTo(b)).isFalse();
+    assertThat(b.replica.aside()).isNull();
+
+    assertThat(a.replica.committed(51, Configuration.ofVoters(ALL))).isTrue();
+    assertThat(a.talksTo(b)).isTrue();
+
+    assertThat(a.replica.committed(60, without)).isTrue();
+    assertThat(a.talksTo(b)).isFalse();
+    assertThat(b.replica.aside()).contains("removed from the group by the change in slot 60");
+  }
+
+  @Test
+  void whoGoesOnAloneMeetsNobodyOfBeforeAndNobodyOfAnOlderRelease() {
+    assertThat(a.talksTo(b)).isTrue();
+    byte[] alone = Configuration.ofVoters(List.of(A)).encode();
+    a.replica.goOnAlone(
+        Entry.control(EntryKind.CONFIGURATION, 7, 3, 1, 0, ChainHash.ROOT, alone), 4711);
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(a.replica.meet(B, b.replica.greeting(A)))
+          .contains("b belongs to the group as it was before quorate recover --force-members");
+      assertThat(b.replica.meet(A, a.replica.greeting(B)))
+          .contains("b belongs to the group as it was before quorate recover --force-members");
+      assertThat(a.replica.meet(C, Greeting.NOTHING)).contains("c belongs to the group as it was");
+      a.start();
+      b.start();
+    }
+    assertThat(a.replica.aside()).isNull();
+    assertThat(b.replica.aside()).isNull();
+  }
+
+  @Test
+  void whoWasRemovedStopsAndWhoIsNotTakenInWaits() {
+    NodeId d = NodeId.of("d");
+    Configuration after = Configuration.ofVoters(List.of(A, C, d));
+    Membership joining = Membership.read(new Kept(null), d, List.of(), 7);
+    joining.begin(a::status);
+    assertThat(meet(joining, d, a)).contains("d is not a member yet");
+
+    a.replica.inForce(after); // in the log, not committed yet
+    assertThat(meet(joining, d, a)).isNull();
+    assertThat(a.talksTo(b)).isTrue();
+    assertThat(joining.isMember()).isFalse();
+
+    assertThat(a.replica.committed(60, after)).isTrue();
+    assertThat(joining.committed(2, Configuration.ofVoters(ALL))).isTrue();
+    assertThat(joining.committed(60, after)).isTrue();
+    assertThat(joining.isMember()).isTrue();
+    assertThat(a.talksTo(b)).isFalse();
+    assertThat(b.replica.aside()).contains("removed from the group by the change in slot 60");
+    assertThat(a.replica.aside()).isNull();
+
+    Machine behind = new Machine(C); // has not heard of it
+    assertThat(meet(joining, d, behind)).isNull();
+  }
+
+  private static @Nullable String meet(Membership one, NodeId name, Machine other) {
+    Greeting here = one.greeting(other.self);
+    Greeting there = other.replica.greeting(name);
+    String refused = one.meet(other.self, there);
+    String refusedThere = other.replica.meet(name, here);
+    return refused == null ? refusedThere : refused;
+  }
+
+  private static final class Kept implements SmallFile {
+    private byte @Nullable [] bytes;
+
+    Kept(byte @Nullable [] bytes) {
+      this.bytes = bytes;
+    }
+
+    @Override
+    public byte @Nullable [] read() {
+      return bytes;
+    }
+
+    @Override
+    public void replace(byte[] content) {
+      bytes = content;
+    }
+  }
+
+  @Test
+  void aDamagedRecordIsNoFirstStart() {
+    byte[] whole = a.disk == null ? new byte[0] : a.disk;
+    String text = new String(whole, StandardCharsets.UTF_8);
+    a.disk = text.replace("first=1", "first=2").getBytes(StandardCharsets.UTF_8);
+
+    assertThatThrownBy(a::start)
+        .isInstanceOf(StorageFault.class)
+        .hasMessageContaining("it is damaged")
+        .hasMessageContaining("recover --amnesia");
+  }
+}

@@ -1,0 +1,128 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.ConfigurationHistory;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The steps of one leadership, on a log that commits when the test says so. */
+class MemberStepsTest {
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+  private static final NodeId N4 = NodeId.of("n4");
+  private static final Configuration THREE = Configuration.ofVoters(List.of(N1, N2, N3));
+  private static final MemberChange REPLACE = new MemberChange.Replace(N3, N4, "d:1");
+  private static final long LAG_MAX = 4;
+
+  private final Log log = new Log();
+  private final MembershipChange steps = new MembershipChange(log, LAG_MAX);
+
+  /** A log of configurations, and who has how much of it; nobody else is heard. */
+  private static final class Log implements MembershipChange.Ground {
+    private final ConfigurationHistory configurations = new ConfigurationHistory(THREE);
+    private final TreeMap<NodeId, Long> matches = new TreeMap<>();
+    private long last;
+    private long commit;
+
+    void append(Configuration next) {
+      last++;
+      byte[] body = next.encode();
+      configurations.append(
+          Entry.control(EntryKind.CONFIGURATION, last, 1, 1, 1, ChainHash.ROOT, body));
+    }
+
+    @Override
+    public ConfigurationHistory configurations() {
+      return configurations;
+    }
+
+    @Override
+    public long commit() {
+      return commit;
+    }
+
+    @Override
+    public long lastSlot() {
+      return last;
+    }
+
+    @Override
+    public long match(NodeId node) {
+      return matches.getOrDefault(node, 0L);
+    }
+
+    @Override
+    public boolean isAlive(NodeId node) {
+      return matches.containsKey(node);
+    }
+  }
+
+  private @Nullable String refusal(MemberChange change, @Nullable Configuration from) {
+    Refusal refused = steps.refusal(new ChangeRequest(change, from, true), true);
+    return refused == null ? null : refused.code() + ": " + refused.text();
+  }
+
+  private Configuration next() {
+    return Objects.requireNonNull(steps.next());
+  }
+
+  /** Of a replacement: noted, caught up, decided together, done; each step once committed. */
+  @Test
+  void aReplacementGoesItsWayByItself() {
+    log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
+    assertThat(steps.next()).as("not committed yet").isNull();
+    log.commit = 1;
+    assertThat(steps.next()).as("n4 was not heard").isNull();
+    log.matches.put(N4, 0L);
+    assertThat(steps.next()).as("n4 lacks the change that takes it in").isNull();
+    log.matches.put(N4, 1L);
+    log.last = 2 + LAG_MAX;
+    assertThat(steps.next()).as("n4 lags").isNull();
+    log.matches.put(N4, 2L);
+
+    log.append(next());
+    assertThat(log.configurations.current().isJoint()).isTrue();
+    assertThat(steps.next()).isNull();
+    log.commit = log.last;
+    log.append(next());
+    assertThat(log.configurations.current().voters()).containsExactly(N1, N2, N4);
+    log.commit = log.last;
+    assertThat(steps.next()).as("nothing is left to do").isNull();
+  }
+
+  /** What another leader may still undo is no ground for the next change. */
+  @Test
+  void oneChangeAtATime() {
+    log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
+    assertThat(refusal(new MemberChange.Remove(N4), null))
+        .startsWith(RefusalCode.OVERLOADED.name())
+        .contains("not committed yet");
+    log.commit = 1;
+    assertThat(refusal(new MemberChange.Remove(N4), null)).isNull();
+  }
+
+  /** Compare-and-set: whoever looked before the last change has to look again. */
+  @Test
+  void aChangeIsForTheMembersThatItsOperatorSaw() {
+    assertThat(refusal(REPLACE, THREE)).isNull();
+    assertThat(refusal(REPLACE, Configuration.ofVoters(List.of(N1, N2))))
+        .isEqualTo(
+            "UNSUPPORTED: the members have changed meanwhile, they are n1, n2, n3; look again");
+  }
+}

@@ -1,0 +1,185 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.segments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.sim.mutant.SourceMutant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Whatever a log hands out after it was opened is on the disk, though a failed sync before left
+ * memory and disk apart, see {@link ForgetfulDisk}.
+ */
+final class FailedSyncTest {
+
+  @Test
+  void whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts() throws IOException {
+    try (Scene log = new Scene()) {
+      log.open(true);
+      log.write(300);
+      log.writeInVain(300);
+      log.open(true);
+      assertThat(log.promised).as("memory has it, as Linux does").isEqualTo(2);
+      log.losePower();
+      log.open(true);
+    }
+  }
+
+  /** The test above is what would notice a log that believes its memory. */
+  @Test
+  void aLogThatOnlySyncsAgainIsNoticed() throws ReflectiveOperationException {
+    SourceMutant mutant =
+        SourceMutant.named("sync what was read")
+            .replace(SegmentScan.class, "segment.writeAgain(lastBegin, end);", "");
+    assertThat(
+            mutant.tell(
+                FailedSyncTest.class, "whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts"))
+        .contains("promised and gone");
+  }
+
+  @Test
+  void aSyncThatFailsWhileTheLogIsOpenedProvesNothingToTheNextProcess() throws IOException {
+    try (Scene log = new Scene()) {
+      log.open(true);
+      log.writeInVain(9_000);
+      for (int i = 0; i < 2; i++) {
+        log.disk.failSyncs(1);
+        assertThatThrownBy(() -> log.open(true))
+            .isInstanceOf(StorageFault.class)
+            .hasMessageContaining("failed to open the log");
+      }
+      log.open(true);
+      log.write(100);
+      log.losePower();
+      log.open(true);
+      assertThat(log.promised).isEqualTo(2);
+    }
+  }
+
+  /** All of it, in several files: syncs are on from now on, and what was found is promised. */
+  @Test
+  void whatWasWrittenWithoutSyncsIsSyncedWhenTheyAreSwitchedOn() throws IOException {
+    try (Scene log = new Scene()) {
+      log.open(false);
+      for (int i = 0; i < 20; i++) {
+        log.write(9_000);
+      }
+      log.files.close();
+      log.open(true);
+      log.losePower();
+      log.open(true);
+      assertThat(log.promised).isEqualTo(20);
+    }
+  }
+
+  @Test
+  void noOrderOfFailuresTakesWhatWasPromised() throws IOException {
+    for (int seed = 1; seed <= 10; seed++) {
+      Random random = new Random(seed);
+      try (Scene log = new Scene()) {
+        log.open(true);
+        for (int step = 0; step < 25; step++) {
+          int bytes = 1 + random.nextInt(random.nextBoolean() ? 200 : 12_000);
+          switch (random.nextInt(6)) {
+            case 0 -> {
+              log.writeInVain(bytes);
+              log.open(true);
+            }
+            case 1 -> {
+              log.losePower();
+              log.open(true);
+            }
+            case 2 -> {
+              log.files.close();
+              log.open(true);
+            }
+            default -> log.write(bytes);
+          }
+        }
+        log.losePower();
+        log.open(true);
+      }
+    }
+  }
+
+  /** One log, and what somebody may count on. */
+  private static final class Scene implements AutoCloseable {
+    final ForgetfulDisk disk = new ForgetfulDisk();
+    final Path folder = Files.createTempDirectory("quorate-sync-");
+
+    /** What was written, whether or not that succeeded; slots begin at 1. */
+    final List<byte[]> written = new ArrayList<>();
+
+    SegmentFiles files = SegmentFiles.open(folder, options(true), 0, disk);
+    int promised;
+
+    Scene() throws IOException {
+      files.close();
+    }
+
+    private static SegmentOptions options(boolean sync) {
+      return new SegmentOptions(sync, 64 << 10, 1);
+    }
+
+    /** Opens the log as the next process does: all that it then has may be acknowledged. */
+    void open(boolean sync) {
+      files = SegmentFiles.open(folder, options(sync), 0, disk);
+      int found = 0;
+      while (files.entry(found + 1) != null) {
+        assertThat(files.entry(found + 1)).isEqualTo(written.get(found));
+        found++;
+      }
+      assertThat(found).as("promised and gone").isGreaterThanOrEqualTo(promised);
+      written.subList(found, written.size()).clear();
+      promised = found;
+    }
+
+    void write(int bytes) {
+      long slot = promised + 1;
+      byte[] frame = new byte[bytes];
+      Arrays.fill(frame, (byte) (31 * slot + bytes));
+      written.add(frame);
+      files.write(changes -> {
+        changes.putEntry(slot, frame);
+        changes.putHeader(slot, new byte[] {1, 2, 3, 4});
+        return true;
+      });
+      promised++;
+    }
+
+    void writeInVain(int bytes) {
+      disk.failSyncs(1);
+      assertThatThrownBy(() -> write(bytes))
+          .isInstanceOf(StorageFault.class)
+          .hasMessageContaining("Input/output error");
+      files.close();
+    }
+
+    void losePower() throws IOException {
+      files.close();
+      disk.losePower();
+    }
+
+    @Override
+    public void close() throws IOException {
+      files.close();
+      try (Stream<Path> all = Files.walk(folder)) {
+        for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+}

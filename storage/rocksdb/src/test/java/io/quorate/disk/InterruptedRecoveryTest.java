@@ -1,0 +1,110 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Memory;
+import io.quorate.core.port.LogStore;
+import io.quorate.sim.contract.LogDisk;
+import io.quorate.sim.contract.LogFixture;
+import io.quorate.sim.mutant.SourceMutant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A loss is still reported if the process dies during the start that finds it. */
+final class InterruptedRecoveryTest {
+  private static final int SERIAL_OFFSET = 8;
+
+  @Test
+  void aCrashAfterTheRepairDoesNotHideALostTail() throws IOException {
+    crashAfterTheRepair(LogKind.SEGMENTS);
+  }
+
+  @Test
+  void aCrashAfterTheRepairDoesNotHideALostTailInRocksDb() throws IOException {
+    crashAfterTheRepair(LogKind.ROCKSDB);
+  }
+
+  private static void crashAfterTheRepair(LogKind kind) throws IOException {
+    Path path = Disks.fresh();
+    try (LogDisk disk = new Disks.Log(path, kind)) {
+      LogFixture log = LogFixture.empty();
+      replaceFrom(disk, log, 1, 1);
+      disk.rememberLog();
+      replaceFrom(disk, log, 3, 2);
+      disk.rollBackLog();
+      assertThat(memory(disk)).isEqualTo(Memory.END_LOST);
+
+      tearNewestRecord(path.resolve("marker"));
+
+      assertThat(memory(disk)).as("after the crash").isEqualTo(Memory.END_LOST);
+    }
+  }
+
+  @Test
+  void aCrashBeforeTheRecoveryDoesNotHideALostMarker() throws IOException {
+    Path path = Disks.fresh();
+    try (LogDisk disk = new Disks.Log(path, LogKind.SEGMENTS)) {
+      replaceFrom(disk, LogFixture.empty(), 1, 1);
+      Files.delete(path.resolve("marker"));
+
+      disk.open().close();
+
+      assertThat(memory(disk)).as("after the crash").isEqualTo(Memory.PROMISES_LOST);
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aStoreThatRepairsFirstIsNoticed() {
+    SourceMutant mutant =
+        SourceMutant.named("repair the log before the loss is recorded")
+            .replace(DurableLog.class, "recordLoss(verdict);", "");
+    assertThat(mutant.tell(getClass(), "aCrashAfterTheRepairDoesNotHideALostTail"))
+        .contains("after the crash");
+  }
+
+  @Test
+  @Tag("full")
+  void aStoreThatReplacesALostMarkerIsNoticed() {
+    SourceMutant mutant =
+        SourceMutant.named("replace a lost marker with that of a new log")
+            .replace(
+                SyncMarker.class,
+                "DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);",
+                "create(path);");
+    assertThat(mutant.tell(getClass(), "aCrashBeforeTheRecoveryDoesNotHideALostMarker"))
+        .contains("after the crash");
+  }
+
+  private static void replaceFrom(LogDisk disk, LogFixture log, long slot, long epoch)
+      throws IOException {
+    byte[] hardState = {(byte) epoch};
+    try (LogStore store = disk.open()) {
+      store.recover(null, 1);
+      log.truncateFrom(slot);
+      store.write(List.of(log.write(hardState, slot, null, log.random(epoch, 5, 100))));
+    }
+  }
+
+  private static Memory memory(LogDisk disk) throws IOException {
+    try (LogStore store = disk.open()) {
+      return store.recover(null, 1).memory();
+    }
+  }
+
+  /** Leaves the marker as a crash during its last write would. */
+  private static void tearNewestRecord(Path marker) throws IOException {
+    byte[] bytes = Files.readAllBytes(marker);
+    int second = bytes.length / 2;
+    boolean firstIsNewer =
+        Bytes.getLong(bytes, SERIAL_OFFSET) > Bytes.getLong(bytes, second + SERIAL_OFFSET);
+    Disks.flip(marker, (firstIsNewer ? 0 : second) + SERIAL_OFFSET);
+  }
+}

@@ -1,0 +1,81 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>quorate-sim</artifactId>
+  <name>quorate-sim</name>
+  <description>Suites that backends, transports and stores must pass, and mutants; with the test kit.</description>
+
+  <properties>
+    <module.name>io.quorate.sim</module.name>
+    <!-- The world's clients and checkers hang their reactions on futures and need nothing back. -->
+    <errorprone.off.module>-Xep:FutureReturnValueIgnored:OFF</errorprone.off.module>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>compile</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>banned</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>quorate-sim knows only quorate-core, the test kit and the test libraries.</message>
+                  <excludes>
+                    <exclude>io.grpc:*:*:*:compile</exclude>
+                    <exclude>io.grpc:*:*:*:runtime</exclude>
+                    <exclude>com.google.protobuf:*:*:*:compile</exclude>
+                    <exclude>com.google.protobuf:*:*:*:runtime</exclude>
+                    <exclude>org.rocksdb:*:*:*:compile</exclude>
+                    <exclude>org.rocksdb:*:*:*:runtime</exclude>
+                    <exclude>com.google.inject:*:*:*:compile</exclude>
+                    <exclude>com.google.inject:*:*:*:runtime</exclude>
+                    <exclude>software.amazon.awssdk:*:*:*:compile</exclude>
+                    <exclude>software.amazon.awssdk:*:*:*:runtime</exclude>
+                  </excludes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

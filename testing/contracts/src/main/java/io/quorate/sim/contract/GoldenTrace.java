@@ -1,0 +1,171 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.mutant.SourceTree;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.trace.TraceLine;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What a protocol does in short stories, as text: a change of the protocol shows there what it
+ * changes, and reviewers read it in the diff. A test class names its backend; the texts stand
+ * beside it, in {@code golden-trace*.txt}. {@code -Dquorate.golden=write} writes them anew.
+ */
+public interface GoldenTrace {
+  /** How long it may take until another replica leads. */
+  Duration SOON = Duration.ofSeconds(10);
+
+  /** The backend, with ordinary options. */
+  SimBackend backend();
+
+  @Test
+  default void aLeaderDiesAndComesBack() throws IOException {
+    Teller teller = new Teller();
+    Scenario s = Scenario.of(backend()).start();
+    s.untilEqual();
+    teller.tell("Three replicas start", s);
+    SimNode leader = s.leader();
+    s.await(s.client(1).put(1, 1));
+    s.untilEqual();
+    teller.tell("A client writes", s);
+    s.crash(leader);
+    s.untilAnotherLeads(SOON, leader);
+    s.await(s.client(1).put(1, 2));
+    teller.tell("The leader loses its power, and the client writes again", s);
+    s.restart(leader);
+    s.untilEqual();
+    teller.tell("It comes back", s);
+    s.check();
+    compare("golden-trace.txt", teller);
+  }
+
+  @Test
+  default void aLeaderIsCutOffWithACommandOfItsOwn() throws IOException {
+    Teller teller = new Teller();
+    Scenario s = Scenario.of(backend()).start();
+    s.await(s.client(1).put(1, 1));
+    s.untilEqual();
+    teller.skip(s);
+    SimNode old = s.leader();
+    s.isolate(old);
+    Pending write = s.client(1).put(1, 2);
+    s.run(Duration.ofMillis(50));
+    teller.tell("The leader is cut off from the others, and a client writes", s);
+    s.untilAnotherLeads(SOON, old);
+    s.await(write);
+    teller.tell("Another replica leads", s);
+    s.heal();
+    s.untilEqual();
+    teller.tell("The old leader is reached again", s);
+    s.check();
+    compare("golden-trace-partition.txt", teller);
+  }
+
+  @Test
+  default void whatIsLostIsMadeGood() throws IOException {
+    Teller teller = new Teller();
+    Scenario s = Scenario.of(backend()).start();
+    s.puts(1, 3, 0);
+    s.untilEqual();
+    teller.skip(s);
+    lose(s, teller);
+    s.check();
+    compare("golden-trace-loss.txt", teller);
+  }
+
+  /**
+   * Loses what this protocol must be able to lose: the end of a log, unless it has none on disk.
+   */
+  default void lose(Scenario s, Teller teller) {
+    s.happens("lose-tail " + s.follower(1).id() + " by 2 for 1ms");
+    s.run(Duration.ofMillis(5));
+    s.untilEqual();
+    teller.tell("A follower restarts, and its disk has lost the last two entries", s);
+  }
+
+  private void compare(String file, Teller teller) throws IOException {
+    String told = teller.text.toString();
+    if (System.getProperty("quorate.golden", "").equals("write")) {
+      Files.writeString(source(file), told);
+      return;
+    }
+    assertThat(told)
+        .as("a change that is meant is written to %s by -Dquorate.golden=write", file)
+        .isEqualTo(golden(file));
+  }
+
+  private String golden(String file) throws IOException {
+    try (InputStream in = getClass().getResourceAsStream(file)) {
+      return in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Where a text is in the sources of the module that has this test. */
+  private Path source(String file) {
+    String test = "src/test/java/" + getClass().getName().replace('.', '/') + ".java";
+    return SourceTree.moduleWith(test)
+        .resolve("src/test/resources")
+        .resolve(getClass().getPackageName().replace('.', '/'))
+        .resolve(file);
+  }
+
+  /** Writes down what is new in each part of a story. */
+  final class Teller {
+    private static final Pattern CHANGING =
+        Pattern.compile("(?<=Nanos=)\\d+|[0-9a-f]{16,}|-?\\d{9,}");
+
+    private final StringBuilder text = new StringBuilder();
+    private long told;
+
+    private Teller() {}
+
+    /** What has happened until now is told elsewhere. */
+    private void skip(Scenario story) {
+      told = story.world().trace().lines().getLast().number();
+    }
+
+    /**
+     * A part is over. Left out is what comes again with other numbers, such as signs of life; and
+     * times, hashes and arrivals, which change with everything.
+     */
+    public void tell(String part, Scenario story) {
+      List<TraceLine> lines = story.world().trace().lines();
+      if (lines.getFirst().number() > told + 1) {
+        throw new AssertionError("the trace has forgotten the beginning of: " + part);
+      }
+      text.append(text.isEmpty() ? "" : "\n").append("# ").append(part).append('\n');
+      Set<String> known = new HashSet<>();
+      for (TraceLine line : lines) {
+        String full = line.what().toString().replaceFirst("^#\\d+ ", "");
+        String what = CHANGING.matcher(full).replaceAll("…").strip();
+        String where = line.peer() == null ? line.at() : line.at() + " -> " + line.peer();
+        if (line.number() > told
+            && line.kind() != TraceKind.DELIVER
+            && line.kind() != TraceKind.IGNORED
+            && !("store".equals(line.peer()) && !what.contains("unclear"))
+            && !what.startsWith("notes without a sync")
+            && known.add(where + what.replaceAll("\\d+", "#"))) {
+          text.append(where).append(": ").append(what).append('\n');
+        }
+      }
+      told = lines.getLast().number();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.mutant;
+
+import io.quorate.sim.contract.DivergenceContract;
+import java.util.List;
+
+/** Mistakes in the runtime's handling of state machines that diverge or are upgraded. */
+public final class DivergenceMutants {
+  private static final String CALLS = "apply.StateMachineCalls";
+  private static final String GUARD = "runtime.ApplyGuard";
+  private static final String VERSIONS = "runtime.VersionManager";
+
+  private DivergenceMutants() {}
+
+  /** Returns the mutants, each with the scenario of the given test that finds it. */
+  public static List<MutantCase> foundBy(Class<? extends DivergenceContract> test) {
+    return List.of(
+        MutantCase.story(
+            mutant(
+                "lead before the state is verified",
+                GUARD,
+                "verifier.allows(applier.appliedIndex())",
+                "true"),
+            test,
+            "aDivergedReplicaDoesNotServeAsLeader",
+            "the sum that a client reads"),
+        MutantCase.story(
+            mutant(
+                "write a snapshot before the state is verified",
+                "runtime.SnapshotTaker",
+                "!verifier.allows(work.capture.lastIndex())",
+                "false"),
+            test,
+            "aDivergedReplicaWritesNoSnapshot",
+            "snapshot"),
+        MutantCase.story(
+            mutant(
+                "let one peer outvote a replica",
+                "verify.MajorityCheck",
+                "voters.quorumHolds(others::contains)",
+                "true"),
+            test,
+            "twoReplicasInDisputeAreSuspendedUntilTheThirdReturns",
+            "halted"),
+        MutantCase.story(
+            mutant(
+                "accept a replay that differs from the first run",
+                GUARD,
+                "throw new CannotApply(Explanations.ofReplay(difference), null);",
+                ""),
+            test,
+            "aChangedRuleStopsTheReplayAndThePreviousCodeStillWorks",
+            ""),
+        MutantCase.story(
+            mutant(
+                "apply a version that the code does not support",
+                CALLS,
+                "context.version() > machine.version()",
+                "false"),
+            test,
+            "aReplicaThatIsTooOldStopsBeforeTheActivation",
+            "halts"),
+        MutantCase.story(
+            mutant(
+                "skip a command that cannot be decoded", CALLS, "record.wasValidated()", "false"),
+            test,
+            "aReplicaStopsAtALoggedCommandThatItCannotDecode",
+            "cannot decode"),
+        MutantCase.story(
+            mutant(
+                "activate a version that only some voters support",
+                VERSIONS,
+                "peers.supportedByAll(voters())",
+                "peers.supportedByAny(voters())"),
+            test,
+            "aVersionIsActivatedOnceAllVotersSupportIt",
+            "supports only version 1"));
+  }
+
+  private static SourceMutant mutant(String name, String coreClass, String before, String after) {
+    return SourceMutant.named(name).replace("io.quorate.core." + coreClass, before, after);
+  }
+}

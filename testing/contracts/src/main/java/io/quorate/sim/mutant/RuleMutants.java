@@ -1,0 +1,126 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.mutant;
+
+import io.quorate.sim.rule.Rule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * What the protocols do without each {@link Rule}. The same replacements make mutants, in which a
+ * rule is gone, and the copies for {@code ./quorate sim --without} and the lab, which ask whether
+ * it is left out.
+ */
+public final class RuleMutants {
+  private static final String PIPELINE = "io.quorate.s3.protocol.append.Pipeline";
+
+  private RuleMutants() {}
+
+  /** The protocols without a rule. */
+  public static SourceMutant without(Rule rule) {
+    return add(
+        SourceMutant.named(rule.word() + " left out (rule: " + rule.heading() + ")"), rule, "true");
+  }
+
+  /**
+   * Compiles the copies.
+   *
+   * @param args the folder for their classes
+   */
+  public static void main(String[] args) throws IOException {
+    Path folder = Path.of(args[0]);
+    for (Map.Entry<String, byte[]> each : copies().entrySet()) {
+      Path file = folder.resolve(each.getKey().replace('.', '/') + ".class");
+      Files.createDirectories(file.getParent());
+      Files.write(file, each.getValue());
+    }
+  }
+
+  private static Map<String, byte[]> copies() {
+    SourceMutant all = SourceMutant.named("rules that can be left out");
+    for (Rule rule : Rule.values()) {
+      all = add(all, rule, Rule.class.getName() + '.' + rule.name() + ".isOff()");
+    }
+    return MemoryCompiler.compile(all.name(), all.sources());
+  }
+
+  /**
+   * Adds a rule.
+   *
+   * @param off Java for whether it is left out
+   */
+  private static SourceMutant add(SourceMutant to, Rule rule, String off) {
+    return switch (rule) {
+      case OWN_TERM ->
+          to.replace(
+              "io.quorate.raft.protocol.Leadership",
+              "reached <= log.commit() || log.termAt(reached) != log.term()",
+              "reached <= log.commit() || (!" + off + " && log.termAt(reached) != log.term())");
+      case LAST_TERM ->
+          to.replace(
+              "io.quorate.raft.protocol.log.RaftLog",
+              "    return otherLastTerm > lastTerm()",
+              "    if ("
+                  + off
+                  + ") { return otherLastSlot >= lastSlot(); }\n"
+                  + "    return otherLastTerm > lastTerm()");
+      case LAST_NORMAL_VIEW ->
+          to.replace(
+                  "io.quorate.vsr.protocol.viewchange.LogChoice",
+                  "if (change.lastNormalView() == latest) {",
+                  "if (change.lastNormalView() == latest || " + off + ") {")
+              .replace(
+                  "io.quorate.vsr.protocol.viewchange.LogChoice",
+                  "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
+                  off
+                      + " || end < longest.base()"
+                      + " || longest.viewAt(end) == change.log().lastView(),");
+      case HIGHEST_BALLOT ->
+          to.replace(
+              "io.quorate.paxos.protocol.Proposer",
+              "one.in() >= other.in() ? one : other",
+              off + " || one.in() >= other.in() ? one : other");
+      case SYNC ->
+          to.replace(
+              "io.quorate.core.quorum.EntryLog",
+              "    out.persist(write, released);",
+              "    boolean early = "
+                  + off
+                  + " && hardState == null && hardStateDurable();\n"
+                  + "    out.persist(write, early ? List.<Outgoing>of() : released);\n"
+                  + "    if (early) { released.forEach(out::send); }");
+      case READ_BACK ->
+          to.replace(
+              PIPELINE,
+              "      case ObjectResult.Conflict conflict ->\n",
+              "      case ObjectResult.PreconditionFailed failed when "
+                  + off
+                  + " -> {\n"
+                  + "        sealedAt = Math.min(sealedAt, slot.slot);\n"
+                  + "        leader.onSeal(now, out);\n"
+                  + "      }\n"
+                  + "      case ObjectResult.Conflict conflict ->\n");
+      case NO_GAPS ->
+          to.replace(
+              PIPELINE,
+              "oldest != null && oldest.durable && oldest.slot < sealedAt) {",
+              "oldest != null && ("
+                  + off
+                  + " ? oldest.slot <= slot.slot : oldest.durable && oldest.slot < sealedAt)) {");
+      case SEAL ->
+          to.replace(
+                  "io.quorate.s3.protocol.claim.SealVolley",
+                  "new ObjectRequest.Create(target.key, target.seal),",
+                  off
+                      + " ? new ObjectRequest.Get(target.key, null)"
+                      + " : new ObjectRequest.Create(target.key, target.seal),")
+              .replace(
+                  "io.quorate.s3.protocol.claim.SealVolley",
+                  "            resendIn(target, requests.backoffNanos(target.attempts), then);",
+                  "if (%s) { target.sealed = true; scan(then, effects); } else {".formatted(off)
+                      + " resendIn(target, requests.backoffNanos(target.attempts), then); }");
+    };
+  }
+}

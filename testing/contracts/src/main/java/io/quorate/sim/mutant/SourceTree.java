@@ -1,0 +1,55 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.mutant;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Finds the sources of Quorate, for tests that read them. */
+public final class SourceTree {
+  private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
+
+  private SourceTree() {}
+
+  /** Returns the root of the repository, which the build passes as {@code quorate.root}. */
+  public static Path root() {
+    String property = System.getProperty("quorate.root");
+    if (property != null) {
+      return Path.of(property);
+    }
+    Path directory = Path.of("").toAbsolutePath();
+    while (directory != null && !Files.isDirectory(directory.resolve("api/src/main/java"))) {
+      directory = directory.getParent();
+    }
+    if (directory == null) {
+      throw new AssertionError("the sources are not above " + Path.of("").toAbsolutePath());
+    }
+    return directory;
+  }
+
+  /** Returns the directories of all Maven modules, including those of profiles. */
+  public static List<Path> modules() {
+    Path root = root();
+    try {
+      return MODULE
+          .matcher(Files.readString(root.resolve("pom.xml")))
+          .results()
+          .map(module -> root.resolve(module.group(1)))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the first module that has a file, given by its path within the module. */
+  public static Path moduleWith(String file) {
+    return modules().stream()
+        .filter(module -> Files.exists(module.resolve(file)))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no module has " + file));
+  }
+}

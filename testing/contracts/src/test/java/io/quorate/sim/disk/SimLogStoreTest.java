@@ -1,0 +1,209 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.sim.contract.LogDisk;
+import io.quorate.sim.contract.LogFixture;
+import io.quorate.sim.contract.LogStoreContract;
+import io.quorate.sim.mutant.SourceMutant;
+import io.quorate.sim.world.CrashSwitch;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.SimulatedCrash;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The simulated log keeps the contract of the real one, and breaks as it says. */
+final class SimLogStoreTest implements LogStoreContract {
+  private static final class Disk implements LogDisk {
+    private final SimDisk disk = new SimDisk();
+
+    @Override
+    public LogStore open() {
+      return store(disk, new CrashSwitch());
+    }
+
+    @Override
+    public boolean corrupt(long slot, int offset) {
+      return disk.rotEntry(slot, offset * 8);
+    }
+
+    @Override
+    public boolean corruptHeader(long slot) {
+      return disk.rotHeader(slot);
+    }
+
+    @Override
+    public boolean misdirect(long slot, long other) {
+      return disk.misdirect(slot, other);
+    }
+
+    @Override
+    public boolean rememberLog() {
+      return true; // the simulated disk remembers the log before each truncation
+    }
+
+    @Override
+    public void rollBackLog() {
+      assertThat(disk.undoLastTruncation()).isTrue();
+    }
+  }
+
+  @Override
+  public LogDisk disk() {
+    return new Disk();
+  }
+
+  private static SimLogStore store(SimDisk disk, CrashSwitch power) {
+    return new SimLogStore(disk, power, new SimRandom(1), (write, discarded) -> {});
+  }
+
+  private static List<DurableWrite> writes(int count) {
+    List<DurableWrite> writes = new ArrayList<>();
+    ChainHash before = ChainHash.ROOT;
+    for (int slot = 1; slot <= count; slot++) {
+      Entry entry =
+          Entry.control(EntryKind.TAKEOVER, slot, 1, 1, slot, before, new byte[] {(byte) slot});
+      before = entry.hash();
+      writes.add(new DurableWrite(slot, null, 0, null, List.of(entry)));
+    }
+    return writes;
+  }
+
+  @Test
+  void aCrashInsideAWriteLeavesItsFirstPartsWhole() {
+    SimDisk disk = new SimDisk();
+    CrashSwitch power = new CrashSwitch();
+    SimLogStore store = store(disk, power);
+    store.recover(null, 1_000);
+    power.arm(3);
+    assertThatThrownBy(() -> store.write(writes(5))).isInstanceOf(SimulatedCrash.class);
+    assertThat(disk.lastSlot()).isEqualTo(2);
+    assertThatThrownBy(() -> store.write(writes(5))).isInstanceOf(SimulatedCrash.class);
+    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).epochs().lastSlot())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void aFailedSyncLeavesABeginningOnceMemoryIsGone() {
+    SimDisk disk = failedSync();
+    assertThat(disk.lastSlot()).isEqualTo(50);
+    disk.losePower();
+    assertThat(disk.lastSlot()).isLessThan(50);
+  }
+
+  @Test
+  void whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts() {
+    SimDisk disk = failedSync();
+    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    assertThat(found.epochs().lastSlot()).isEqualTo(50);
+    disk.losePower();
+    assertThat(disk.lastSlot()).as("promised and gone").isEqualTo(50);
+  }
+
+  @Test
+  void aStoreThatBelievesItsMemoryIsNoticed() {
+    SourceMutant mutant =
+        SourceMutant.named("believe what is read")
+            .replace(SimLogStore.class, "disk.writeAgain();", "");
+    assertThat(
+            mutant.tell(
+                SimLogStoreTest.class, "whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts"))
+        .contains("promised and gone");
+  }
+
+  private static SimDisk failedSync() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    store.recover(null, 1_000);
+    disk.failNextSync();
+    List<DurableWrite> writes = writes(50);
+    assertThatThrownBy(() -> store.write(writes)).isInstanceOf(StorageFault.class);
+    return disk;
+  }
+
+  @Test
+  void aLostTailUndoesTheMostRecentTruncationOnce() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    LogFixture log = LogFixture.empty();
+    store.write(List.of(log.append(log.random(1, 5, 10))));
+    store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 4, 10))));
+    ChainHash revived = log.lastHash();
+    log.truncateFrom(5).random(3, 20, 10);
+    store.write(
+        List.of(new DurableWrite(3, new byte[] {3}, List.of(), 5, null, log.entries(5, 24), 24)));
+
+    disk.loseTail(1);
+    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    assertThat(found.head().hash()).isEqualTo(revived);
+    assertThat(found.headCertain()).isFalse();
+    assertThat(found.hardState()).containsExactly(3);
+    assertThat(found.committed()).isEqualTo(24);
+    assertThat(disk.holds(5, log.entry(5).hash())).as("for the oracle").isTrue();
+
+    disk.loseTail(1);
+    assertThat(disk.lastSlot()).isEqualTo(5);
+  }
+
+  @Test
+  void anArmedDiskFailsSoonAfterTheNextTruncationAndLosesIt() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    LogFixture log = LogFixture.empty();
+    disk.loseNextTruncation(2);
+    for (int i = 0; i < 5; i++) {
+      store.write(List.of(log.append(log.random(1, 1, 10))));
+    }
+    ChainHash revived = log.lastHash();
+    store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 1, 10))));
+    store.write(List.of(log.write(new byte[] {2}, 0, null, List.of())));
+    List<DurableWrite> last = List.of(log.append(log.random(2, 1, 10)));
+    assertThatThrownBy(() -> store.write(last)).isInstanceOf(StorageFault.class);
+
+    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    assertThat(found.head().hash()).isEqualTo(revived);
+    assertThat(found.headCertain()).isFalse();
+    assertThat(found.hardState()).containsExactly(2);
+  }
+
+  @Test
+  void aHealedDiskKeepsItsNextTruncation() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    LogFixture log = LogFixture.empty();
+    store.write(List.of(log.append(log.random(1, 5, 10))));
+    disk.loseNextTruncation(1);
+    disk.heal();
+    store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 1, 10))));
+    store.write(List.of(log.append(log.random(2, 1, 10))));
+    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isTrue();
+  }
+
+  @Test
+  void aLostTailMakesTheHeadUncertainUntilTheProtocolRemembersThat() {
+    SimDisk disk = new SimDisk();
+    SimLogStore store = store(disk, new CrashSwitch());
+    store.recover(null, 1_000);
+    List<DurableWrite> writes = writes(5);
+    store.write(writes);
+    disk.loseTail(2);
+    SimLogStore again = store(disk, new CrashSwitch());
+    assertThat(again.recover(null, 1_000).headCertain()).isFalse();
+    again.write(writes.subList(3, 5));
+    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isFalse();
+    DurableWrite told = new DurableWrite(9, new byte[] {1}, 0, null, List.of());
+    store(disk, new CrashSwitch()).write(List.of(told));
+    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isTrue();
+  }
+}

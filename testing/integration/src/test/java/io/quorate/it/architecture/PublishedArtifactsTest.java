@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.mutant.SourceTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** What users depend on is complete. */
+final class PublishedArtifactsTest {
+  private static final Set<String> PROGRAMS =
+      Set.of(
+          "quorate-bom",
+          "quorate-samples",
+          "quorate-bench",
+          "quorate-browser-parts",
+          "quorate-browser",
+          "quorate-cli",
+          "quorate-it");
+
+  private static final Path ROOT = SourceTree.root();
+
+  private static List<String> all(Path pom, String tag) throws IOException {
+    return Pattern.compile("<" + tag + ">([^<]+)</" + tag + ">")
+        .matcher(Files.readString(pom))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+
+  @Test
+  void theBomNamesEveryLibraryInTheVersionOfTheProduct() throws IOException {
+    List<String> libraries = new ArrayList<>();
+    for (Path module : SourceTree.modules()) {
+      libraries.add(all(module.resolve("pom.xml"), "name").getFirst());
+    }
+    libraries.removeAll(PROGRAMS);
+    assertThat(libraries).contains("quorate-node", "quorate-storage-disk");
+    Path bom = ROOT.resolve("build/bom/pom.xml");
+    assertThat(all(bom, "artifactId")).containsAll(libraries).contains("quorate-bom");
+    assertThat(all(bom, "version").get(0))
+        .isEqualTo(all(ROOT.resolve("pom.xml"), "version").get(0));
+  }
+
+  /** Maven Central refuses others. */
+  @Test
+  void everyModuleHasANameAndADescription() throws IOException {
+    for (Path module : SourceTree.modules()) {
+      Path pom = module.resolve("pom.xml");
+      assertThat(all(pom, "artifactId")).as("%s", pom).contains(all(pom, "name").getFirst());
+      assertThat(all(pom, "description")).as("%s", pom).hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.it.released.Released;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A program that was compiled with the jars of a released commit, on today's: {@code
+ * testing/integration/released/program}.
+ */
+@Timeout(300)
+@Tag("full")
+class ReleasedProgramTest {
+  @TempDir private Path folder;
+
+  static List<Path> timersAndEffects() throws IOException {
+    return Released.files("reminders.zip");
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.quorate.it.released.Released#names")
+  void runsWithTodaysJars(String release) throws IOException {
+    List<Integer> ports = FreePorts.some(3);
+    Files.writeString(
+        folder.resolve("quorate.conf"),
+        """
+        quorate {
+          group = ledger, backend = own-raft, storage = own-files, transport = own-wire
+          members { n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s", n3 = "127.0.0.1:%s" }
+          data-dir = data
+        }
+        """
+            .formatted(ports.get(0), ports.get(1), ports.get(2)));
+
+    String output = run(Released.directory(release), "released.Ledger", "quorate.conf");
+
+    assertThat(output).contains("the program is content");
+  }
+
+  @ParameterizedTest
+  @MethodSource("timersAndEffects")
+  void resumesTheTimersAndEffectsOfASnapshot(Path archive) throws IOException {
+    Released.unpack(archive, folder);
+
+    String output = run(archive.getParent(), "released.Reminders", "resume");
+
+    assertThat(output).contains("timers and effects were resumed");
+  }
+
+  private String run(Path release, String main, String argument) {
+    String classPath =
+        release.resolve("program.jar") + File.pathSeparator + ProductClasses.classPath();
+    try (ChildJvm jvm = ChildJvm.start("program", folder, classPath, main, List.of(argument))) {
+      assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
+      return jvm.out();
+    }
+  }
+}
