@@ -5,12 +5,12 @@ package io.quorate.node;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.EffectHost;
-import io.quorate.core.runtime.RoleWatch;
+import io.quorate.core.runtime.callback.RoleNotifier;
 import org.jspecify.annotations.Nullable;
 
 /** The user's code that a replica runs, as collected by {@link NodeBuilder}. */
 record Application(
     StateMachine stateMachine,
     EffectHost effects,
-    RoleWatch.Users roles,
+    RoleNotifier.Users roles,
     @Nullable CommandTracer tracer) {}

@@ -11,10 +11,10 @@ import io.quorate.api.statemachine.Codec;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.port.CommandTracer;
-import io.quorate.core.runtime.EffectThreads;
-import io.quorate.core.runtime.EffectThreads.Registered;
-import io.quorate.core.runtime.RoleWatch;
 import io.quorate.core.runtime.SystemClock;
+import io.quorate.core.runtime.callback.EffectThreads;
+import io.quorate.core.runtime.callback.EffectThreads.Registered;
+import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import java.util.ArrayList;
@@ -136,6 +136,9 @@ public final class NodeBuilder {
 
   Application application() {
     return new Application(
-        stateMachine, new EffectThreads(effects), new RoleWatch.Users(listeners, duties), tracer);
+        stateMachine,
+        new EffectThreads(effects),
+        new RoleNotifier.Users(listeners, duties),
+        tracer);
   }
 }

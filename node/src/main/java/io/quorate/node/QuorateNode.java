@@ -29,10 +29,10 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.Observer;
 import io.quorate.core.runtime.Rehearsal;
-import io.quorate.core.runtime.Replica;
-import io.quorate.core.runtime.RoleWatch;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.ThreadHost;
+import io.quorate.core.runtime.callback.RoleNotifier;
+import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerCodec;
 import io.quorate.node.config.ConfigurationException;
@@ -112,7 +112,7 @@ public final class QuorateNode implements AutoCloseable {
       Replica replica,
       LogClient log,
       AdminCalls admin,
-      @Nullable RoleWatch roles,
+      @Nullable RoleNotifier roles,
       Set<LogClient> clients) {}
 
   QuorateNode(
@@ -178,7 +178,7 @@ public final class QuorateNode implements AutoCloseable {
       throw new IllegalStateException(config.node() + " was started already");
     }
     Application app = application.get();
-    RoleWatch.Users roles = withBackups(app.roles());
+    RoleNotifier.Users roles = withBackups(app.roles());
     @Nullable CommandTracer tracer = app.tracer();
     StorageEngine.Opened opened =
         storage.open(config.dataDirectory(), config.group(), config.node(), backend.name());
@@ -203,7 +203,7 @@ public final class QuorateNode implements AutoCloseable {
                   new PeerCodec(backend.codec())));
       ActorHost host = new ThreadHost(clock);
       Observer observer = new LoggingObserver(config.group(), config.node());
-      @Nullable RoleWatch watch = roles.isEmpty() ? null : new RoleWatch(roles, observer);
+      @Nullable RoleNotifier watch = roles.isEmpty() ? null : new RoleNotifier(roles, observer);
       ConsensusMetrics metrics = new ConsensusMetrics(backups);
       Observer told = watch == null ? observer : watch;
       Replica replica = Replica.start(parts(app, opened, store, end, host, metrics, members, told));
@@ -252,7 +252,7 @@ public final class QuorateNode implements AutoCloseable {
     starting.await();
   }
 
-  private RoleWatch.Users withBackups(RoleWatch.Users roles) {
+  private RoleNotifier.Users withBackups(RoleNotifier.Users roles) {
     if (config.backupSchedule().isEmpty()) {
       return roles;
     }
@@ -260,7 +260,7 @@ public final class QuorateNode implements AutoCloseable {
     duties.add(
         new BackupDuty(
             config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
-    return new RoleWatch.Users(roles.listeners(), duties);
+    return new RoleNotifier.Users(roles.listeners(), duties);
   }
 
   private GroupIdentity groupId() {

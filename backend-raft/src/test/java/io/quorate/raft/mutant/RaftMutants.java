@@ -20,9 +20,9 @@ final class RaftMutants {
   private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
   private static final String APPLIER = "io.quorate.core.apply.Applier";
-  private static final String DOOR = "io.quorate.core.runtime.Door";
+  private static final String DOOR = "io.quorate.core.runtime.replica.RequestHandler";
   private static final String FULL_DISKS = "io.quorate.core.quorum.FullDisks";
-  private static final String WRITER = "io.quorate.core.runtime.LogWriter";
+  private static final String WRITER = "io.quorate.core.runtime.storage.LogWriter";
 
   private RaftMutants() {}
 
@@ -30,7 +30,7 @@ final class RaftMutants {
   static SourceMutant deafLeader() {
     return SourceMutant.named("take a stop of the leader for silence of its clients")
         .replace(
-            "io.quorate.core.runtime.SessionKeeper",
+            "io.quorate.core.runtime.loop.SessionExpirer",
             "time.at(apply.timeFloorNanos(), nowNanos) - unheardNanos",
             "time.at(apply.timeFloorNanos(), nowNanos)");
   }
@@ -56,7 +56,7 @@ final class RaftMutants {
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")
         .replace(
-            "io.quorate.core.runtime.ReplicaLoop",
+            "io.quorate.core.runtime.loop.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
@@ -65,7 +65,7 @@ final class RaftMutants {
   static SourceMutant wallClockBelieved() {
     return SourceMutant.named("believe a wall clock that jumps")
         .replace(
-            "io.quorate.core.runtime.ReplicaLoop",
+            "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ");
   }

@@ -26,7 +26,7 @@ final class S3Mutants {
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")
         .replace(
-            "io.quorate.core.runtime.ReplicaLoop",
+            "io.quorate.core.runtime.loop.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
@@ -35,7 +35,7 @@ final class S3Mutants {
   static SourceMutant wallClockBelieved() {
     return SourceMutant.named("believe a wall clock that jumps")
         .replace(
-            "io.quorate.core.runtime.ReplicaLoop",
+            "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ");
   }

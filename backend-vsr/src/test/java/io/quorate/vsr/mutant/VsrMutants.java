@@ -39,7 +39,7 @@ final class VsrMutants {
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before looking at the queues")
         .replace(
-            "io.quorate.core.runtime.ReplicaLoop",
+            "io.quorate.core.runtime.loop.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
@@ -48,7 +48,7 @@ final class VsrMutants {
   static SourceMutant wallClockBelieved() {
     return SourceMutant.named("believe wall clocks that jump")
         .replace(
-            "io.quorate.core.runtime.ReplicaLoop",
+            "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ")
         .replace(
@@ -217,7 +217,7 @@ final class VsrMutants {
   static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("release before sync (rule: Promise only what is durable)")
         .replace(
-            "io.quorate.core.runtime.LogWriter",
+            "io.quorate.core.runtime.storage.LogWriter",
             "    store.write(group);\n",
             "    sender.flush();\n    store.write(group);\n");
   }

@@ -2,8 +2,8 @@
 
 package io.quorate.core.greeting;
 
+import io.quorate.core.group.Announcement;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.peers.Announcement;
 import org.jspecify.annotations.Nullable;
 
 /**

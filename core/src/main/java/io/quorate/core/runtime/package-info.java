@@ -1,10 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * One replica at work: its loop, log writer and apply loop around a pure core.
+ * Runs a replica: the threads around a pure protocol core. This package has the limits, the clock
+ * and the thread host; the subpackages are divided by thread.
  *
- * <p>Starting points: {@link io.quorate.core.runtime.Replica} puts the parts together; {@link
- * io.quorate.core.runtime.ReplicaLoop#turn} is where everything is decided.
+ * <p>Start reading at {@code replica.Replica}, which assembles the parts, and {@code
+ * loop.ReplicaLoop}, which runs the protocol.
  */
 @NullMarked
 package io.quorate.core.runtime;

@@ -8,8 +8,8 @@ import java.util.List;
 /** Mistakes in the runtime's handling of state machines that diverge or are upgraded. */
 public final class DivergenceMutants {
   private static final String CALLS = "apply.StateMachineCalls";
-  private static final String GUARD = "runtime.ApplyGuard";
-  private static final String VERSIONS = "runtime.VersionManager";
+  private static final String GUARD = "runtime.apply.ApplyGuard";
+  private static final String VERSIONS = "runtime.loop.VersionManager";
 
   private DivergenceMutants() {}
 
@@ -28,7 +28,7 @@ public final class DivergenceMutants {
         MutantCase.story(
             mutant(
                 "write a snapshot before the state is verified",
-                "runtime.SnapshotTaker",
+                "runtime.apply.SnapshotWriter",
                 "!verifier.allows(work.capture.lastIndex())",
                 "false"),
             test,

@@ -4,8 +4,8 @@ package io.quorate.sim.mutant;
 
 /** Rules of timers and effects, which no backend changes; each is broken by itself. */
 public final class OutboxMutants {
-  private static final String DOOR = "io.quorate.core.runtime.Door";
-  private static final String KEEPER = "io.quorate.core.runtime.TimerKeeper";
+  private static final String DOOR = "io.quorate.core.runtime.replica.RequestHandler";
+  private static final String KEEPER = "io.quorate.core.runtime.apply.TimerProposer";
   private static final String OUTBOX = "io.quorate.core.outbox.Outbox";
   private static final String RUNNER = "io.quorate.core.outbox.OutboxRunner";
   private static final String FREEZE = "new FrozenOutbox(timers.toArray(), effects.toArray())";

@@ -20,7 +20,7 @@ import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
-import io.quorate.core.runtime.Replica;
+import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.verify.PeerCodec;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;

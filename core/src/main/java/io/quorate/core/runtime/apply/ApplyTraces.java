@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Batch;
+import io.quorate.core.log.Entry;
+import io.quorate.core.port.Clock;
+import io.quorate.core.port.CommandTracer;
+import io.quorate.core.port.CommandTracer.Applied;
+import io.quorate.core.port.CommandTracer.Command;
+import io.quorate.core.port.CommandTracer.Led;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Seat;
+import io.quorate.core.session.Nonce;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a tracer what this replica executes. Confined to the apply loop. */
+public final class ApplyTraces implements Applier.Witness {
+  private final CommandTracer tracer;
+  private final Seat seat;
+  private final Clock clock;
+  private final long startedNanos;
+
+  /** What the present entry was proposed as, if it was proposed here. */
+  private @Nullable Batch batch;
+
+  /** Null if what is being executed is not traced. */
+  private @Nullable Command command;
+
+  private long beganNanos;
+
+  public ApplyTraces(CommandTracer tracer, Seat seat, Clock clock) {
+    this.tracer = tracer;
+    this.seat = seat;
+    this.clock = clock;
+    this.startedNanos = clock.now().wallNanos();
+  }
+
+  /**
+   * Who is to see an entry being applied. Nobody if it is older than this replica's start: most of
+   * such entries were applied, and told of, before that.
+   */
+  public Applier.@Nullable Witness of(Entry entry, @Nullable Batch own) {
+    batch = own;
+    return own == null && entry.timeNanos() < startedNanos ? null : this;
+  }
+
+  @Override
+  public void begins(Nonce nonce, long session, long sequence) {
+    command = null;
+    if (tracer.traces(nonce, sequence)) {
+      command = new Command(nonce, session, sequence);
+      beganNanos = clock.now().monotonicNanos();
+    }
+  }
+
+  @Override
+  public void ended(long index, long epoch, boolean failed) {
+    Command executed = command;
+    if (executed == null) {
+      return;
+    }
+    Now now = clock.now();
+    long zero = now.wallNanos() - now.monotonicNanos();
+    Batch own = batch;
+    Led led = own == null ? null : new Led(zero + own.openedNanos(), zero + own.proposedNanos());
+    tracer.applied(
+        new Applied(
+            seat.group(),
+            seat.self(),
+            executed,
+            index,
+            epoch,
+            failed,
+            zero + beganNanos,
+            now.wallNanos(),
+            led));
+  }
+}

@@ -1,0 +1,104 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.LoggedCommand;
+import io.quorate.core.log.Entry;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects a call into the state machine that does not return. The replica's loop samples the
+ * current call while entries wait to be applied. Counting samples instead of time costs the apply
+ * loop no clock reading, and ignores pauses of the whole process.
+ */
+public final class ApplyWatchdog {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplyWatchdog.class);
+  private static final int SAMPLES = 10;
+
+  private record Stall(long call, String reason) {}
+
+  private final Applier applier;
+  private final ApplyQueue queue;
+  private final Duration timeout;
+  private volatile @Nullable Thread thread;
+  private volatile @Nullable Entry entry;
+  private volatile @Nullable Stall stall;
+
+  // Confined to the replica's loop.
+  private long sampleNanos = Long.MIN_VALUE;
+  private long sampledCall;
+  private int repeats;
+
+  public ApplyWatchdog(Applier applier, ApplyQueue queue, Duration timeout) {
+    this.applier = applier;
+    this.queue = queue;
+    this.timeout = timeout;
+  }
+
+  /** Called by the apply loop at the start of a turn. */
+  void attach() {
+    thread = Thread.currentThread();
+  }
+
+  /** Called by the apply loop before each entry. */
+  void applying(Entry next) {
+    entry = next;
+  }
+
+  /** Returns why the state machine is considered stuck; null if it is not. Any thread. */
+  public @Nullable String stallReason() {
+    Stall known = stall;
+    return known != null && known.call == applier.running() ? known.reason : null;
+  }
+
+  /** Takes a sample if one is due, and returns the time of the next. */
+  public long turn(long nowNanos) {
+    if (queue.backlogBytes() == 0 || stallReason() != null) {
+      return Long.MAX_VALUE;
+    }
+    if (nowNanos >= sampleNanos) {
+      sampleNanos = nowNanos + timeout.toNanos() / SAMPLES;
+      long call = applier.running();
+      repeats = call != 0 && call == sampledCall ? repeats + 1 : 0;
+      sampledCall = call;
+      if (repeats == SAMPLES) {
+        report(call);
+      }
+    }
+    return sampleNanos;
+  }
+
+  private void report(long call) {
+    String reason = describe(call);
+    Thread stuck = thread;
+    StringBuilder stack = new StringBuilder();
+    if (stuck != null) {
+      for (StackTraceElement frame : stuck.getStackTrace()) {
+        stack.append("\n\tat ").append(frame);
+      }
+    }
+    LOG.error("{}{}", reason, stack);
+    stall = new Stall(call, reason);
+  }
+
+  private String describe(long call) {
+    String limit =
+        " has not returned from the state machine for "
+            + timeout.toMillis()
+            + " ms (state-machine.apply-timeout). Fix the code and restart";
+    Entry current = entry;
+    if (current == null || call < current.firstIndex() || call > current.lastIndex()) {
+      return "a query" + limit;
+    }
+    LoggedCommand command = LoggedCommand.in(current, call);
+    return switch (command.kind()) {
+      case OPEN_SESSION -> "the upgrade at command " + call + limit;
+      default -> command.describe(command.type()) + limit + ". " + command.howToSkip();
+    };
+  }
+}

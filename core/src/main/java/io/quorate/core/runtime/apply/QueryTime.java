@@ -1,0 +1,48 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.port.Clock;
+import io.quorate.core.time.GroupTime;
+
+/** What queries may know of the time; looked up by those that ask. Confined to the apply loop. */
+final class QueryTime implements QueryContext {
+  private final Applier applier;
+  private final GroupTime time;
+  private final Clock clock;
+  private long timeNanos;
+  private boolean known;
+
+  QueryTime(Applier applier, GroupTime time, Clock clock) {
+    this.applier = applier;
+    this.time = time;
+    this.clock = clock;
+  }
+
+  /** For the next query: one sees one time. */
+  QueryTime next() {
+    known = false;
+    return this;
+  }
+
+  @Override
+  public long index() {
+    return applier.appliedIndex();
+  }
+
+  @Override
+  public int version() {
+    return applier.version();
+  }
+
+  @Override
+  public long timeNanos() {
+    if (!known) {
+      timeNanos = time.at(clock.now(), applier.timeFloorNanos()).wallNanos();
+      known = true;
+    }
+    return timeNanos;
+  }
+}

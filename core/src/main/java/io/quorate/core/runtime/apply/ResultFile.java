@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.verify.ResultRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores the {@link ResultRecord} for the next start. The replica works without it. */
+public final class ResultFile {
+  private static final Logger LOG = LoggerFactory.getLogger(ResultFile.class);
+
+  private final @Nullable SmallFile file;
+  private boolean warned;
+
+  /**
+   * Wraps a file.
+   *
+   * @param file null if the storage has no place for it
+   */
+  public ResultFile(@Nullable SmallFile file) {
+    this.file = file;
+  }
+
+  /** Returns the record of the previous run; null if there is none. */
+  @Nullable ResultRecord load() {
+    try {
+      byte[] bytes = file == null ? null : file.read();
+      ResultRecord record = bytes == null ? null : ResultRecord.decode(bytes);
+      if (bytes != null && record == null) {
+        LOG.warn("the file 'results' is damaged; this replay is compared with other replicas only");
+      }
+      return record;
+    } catch (StorageFault e) {
+      LOG.warn("this replay is compared with other replicas only: {}", e.getMessage());
+      return null;
+    }
+  }
+
+  void save(ResultRecord record) {
+    try {
+      if (file != null) {
+        file.replace(record.encode());
+      }
+      warned = false;
+    } catch (StorageFault e) {
+      if (!warned) {
+        LOG.warn("the latest results could not be saved for the next start: {}", e.getMessage());
+      }
+      warned = true;
+    }
+  }
+}

@@ -1,0 +1,342 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.verify.Difference;
+import io.quorate.core.verify.Explanations;
+import io.quorate.core.verify.MajorityCheck;
+import io.quorate.core.verify.Position;
+import io.quorate.core.verify.ReplayCheck;
+import io.quorate.core.verify.ResultHistory;
+import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.VerifyMessage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the {@link MajorityCheck} of one replica, and acts on its verdicts: it stops a replica that
+ * is outvoted, suspends one in a dispute, and lets leadership and snapshots proceed once the state
+ * is verified. All methods but {@link #turn} are thread-safe.
+ */
+public final class ResultVerifier implements Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(ResultVerifier.class);
+
+  private static final long ROUND_DELAY_NANOS = 250_000_000;
+
+  /** An exception on one replica is the usual way to diverge, so it is checked sooner. */
+  private static final long FAILURE_DELAY_NANOS = 20_000_000;
+
+  /** A round starts early enough that all replicas still have the sum of every command. */
+  private static final long ROUND_COMMANDS_MAX = ResultHistory.RECENT_COMMANDS / 4;
+
+  /** A dispute usually ends sooner, with the answer of the next voter. */
+  private static final long SUSPEND_AFTER_NANOS = 1_000_000_000;
+
+  private static final long SAVE_EVERY_NANOS = 1_000_000_000;
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * The replica's settings and connections.
+   *
+   * @param membersRegister whether the members register in an object store
+   */
+  public record Setup(
+      NodeId self,
+      boolean enabled,
+      boolean membersRegister,
+      ResultFile file,
+      Supplier<Configuration> voters,
+      BiConsumer<NodeId, VerifyMessage> send) {}
+
+  private final boolean enabled;
+  private final boolean membersRegister;
+  private final int version;
+  private final ResultHistory history;
+  private final ResultFile file;
+  private final ReplayCheck replay;
+  private final MajorityCheck check;
+  private final Supplier<Configuration> voters;
+  private final Supplier<RoleChange> role;
+  private final HaltSwitch halt;
+  private final Runnable onChange;
+
+  /** Work from other threads; each item takes the current time. */
+  private final MpscUnboundedAtomicArrayQueue<LongConsumer> inbox =
+      new MpscUnboundedAtomicArrayQueue<>(16);
+
+  private volatile ActorHost.@Nullable Handle handle;
+  private volatile long verifiedIndex;
+  private volatile long allowedIndex;
+  private volatile @Nullable String dispute;
+  private volatile @Nullable String suspension;
+
+  // The progress of the apply loop at which this actor needs a turn.
+  private volatile long wakeSlot = NEVER;
+  private volatile long wakeIndex;
+  private volatile boolean failureSeen;
+
+  // Confined to this actor.
+  private long wantedIndex;
+  private long unverifiedSinceNanos = NEVER;
+  private long suspendNanos = NEVER;
+  private long saveNanos = Long.MIN_VALUE;
+  private long savedSlot;
+  private @Nullable Consumer<@Nullable ResultRecord> afterFlush;
+
+  /**
+   * Creates the verifier of a replica that has restored its snapshot.
+   *
+   * @param onChange wakes the parts that wait for a verdict
+   */
+  public ResultVerifier(
+      Setup setup,
+      int version,
+      ResultHistory history,
+      Supplier<RoleChange> role,
+      HaltSwitch halt,
+      Runnable onChange) {
+    this.enabled = setup.enabled();
+    this.membersRegister = setup.membersRegister();
+    this.version = version;
+    this.history = history;
+    this.file = setup.file();
+    this.replay = new ReplayCheck(history, enabled ? file.load() : null, version);
+    this.check = new MajorityCheck(setup.self(), version, history, setup.send());
+    this.voters = setup.voters();
+    this.role = role;
+    this.halt = halt;
+    this.onChange = onChange;
+  }
+
+  public void begin(ActorHost.Handle own) {
+    handle = own;
+    own.wake();
+  }
+
+  public boolean isEnabled() {
+    return enabled;
+  }
+
+  ReplayCheck replay() {
+    return replay;
+  }
+
+  public int version() {
+    return version;
+  }
+
+  /** Returns the index up to which a majority has the same results. */
+  public long verifiedIndex() {
+    return verifiedIndex;
+  }
+
+  /** Returns why this replica's state may be wrong; null if there is no sign of that. */
+  @Nullable String doubt() {
+    Difference replayed = replay.difference();
+    return replayed == null ? dispute : Explanations.ofReplay(replayed);
+  }
+
+  /** Returns why this replica must not serve clients; null if it may. */
+  public @Nullable String suspension() {
+    return replay.difference() == null ? suspension : doubt();
+  }
+
+  /**
+   * Returns true if the state after an index may be used to lead or for a snapshot: a majority has
+   * confirmed it, or too few voters answer and none of them differs. Otherwise this starts a check,
+   * after which the caller is woken.
+   */
+  boolean allows(long index) {
+    if (isAllowed(index)) {
+      return true;
+    }
+    submit(nowNanos -> {
+      wantedIndex = Math.max(wantedIndex, index);
+      if (isAllowed(index)) {
+        onChange.run(); // the verdict came before this actor knew that the caller waits
+      }
+    });
+    return false;
+  }
+
+  private boolean isAllowed(long index) {
+    return !enabled || (index <= allowedIndex && doubt() == null);
+  }
+
+  /**
+   * Verifies and saves all results now, before an orderly shutdown.
+   *
+   * @param then gets the saved record, or null if there is none
+   */
+  public void flush(Consumer<@Nullable ResultRecord> then) {
+    if (!enabled || halt.halted()) {
+      then.accept(null);
+      return;
+    }
+    submit(nowNanos -> {
+      wantedIndex = history.last().index();
+      afterFlush = then;
+    });
+  }
+
+  public void connected(NodeId peer, boolean verifiesResults) {
+    submit(nowNanos -> check.connected(peer, verifiesResults));
+  }
+
+  public void disconnected(NodeId peer) {
+    submit(nowNanos -> check.disconnected(peer));
+  }
+
+  public void receive(NodeId from, VerifyMessage message) {
+    submit(nowNanos -> check.receive(from, message, nowNanos));
+  }
+
+  /**
+   * Reports progress of the apply loop.
+   *
+   * @param anyFailed whether a command has failed since the last report
+   */
+  public void applied(long slot, long index, boolean anyFailed) {
+    boolean firstFailure = anyFailed && !failureSeen;
+    if (firstFailure) {
+      failureSeen = true;
+    }
+    if (firstFailure || slot >= wakeSlot || index >= wakeIndex) {
+      wake();
+    }
+  }
+
+  public void wake() {
+    ActorHost.Handle own = handle;
+    if (own != null) {
+      own.wake();
+    }
+  }
+
+  private void submit(LongConsumer task) {
+    if (enabled && !halt.halted()) {
+      inbox.add(task);
+      wake();
+    }
+  }
+
+  @Override
+  public long turn(Now now) {
+    long nowNanos = now.monotonicNanos();
+    for (LongConsumer task = inbox.poll(); task != null; task = inbox.poll()) {
+      task.accept(nowNanos);
+    }
+    // A replay that may contradict the first run is no evidence for or against a peer.
+    if (halt.halted() || replay.isPending()) {
+      finishFlush(null);
+      wakeIndex = 0;
+      return halt.halted() || replay.isPending() ? NEVER : nowNanos;
+    }
+    check.assumeCorrect(replay.verifiedIndex());
+    wakeSlot = check.answerRequests();
+    if (roundDueNanos(nowNanos) <= nowNanos) {
+      failureSeen = false;
+      unverifiedSinceNanos = NEVER;
+      check.startRound();
+    }
+    // With an object store, any replica can run the group alone, and stopped ones stay registered.
+    act(
+        check.evaluate(
+            membersRegister ? check.reachable() : voters.get(),
+            role.get().role() == Role.LEADER,
+            nowNanos),
+        nowNanos);
+    long due = Math.min(save(nowNanos), Math.min(check.deadlineNanos(), roundDueNanos(nowNanos)));
+    long commands = unverifiedSinceNanos == NEVER ? 1 : ROUND_COMMANDS_MAX;
+    wakeIndex = check.inRound() ? NEVER : check.confirmedIndex() + commands;
+    Position last = history.last(); // the apply loop may have passed these before they were set
+    if (last.slot() >= wakeSlot || last.index() >= wakeIndex) {
+      return nowNanos;
+    }
+    return suspension == null ? Math.min(due, suspendNanos) : due;
+  }
+
+  private long roundDueNanos(long nowNanos) {
+    long unverified = history.last().index() - check.confirmedIndex();
+    if (check.inRound() || unverified <= 0) {
+      unverifiedSinceNanos = NEVER;
+      return NEVER;
+    }
+    unverifiedSinceNanos = Math.min(unverifiedSinceNanos, nowNanos);
+    if (wantedIndex > check.confirmedIndex() || unverified >= ROUND_COMMANDS_MAX) {
+      return nowNanos;
+    }
+    return unverifiedSinceNanos + (failureSeen ? FAILURE_DELAY_NANOS : ROUND_DELAY_NANOS);
+  }
+
+  private void act(MajorityCheck.Verdict verdict, long nowNanos) {
+    if (verdict instanceof MajorityCheck.Outvoted outvoted) {
+      dispute = Explanations.of(outvoted);
+      halt.halt(Explanations.of(outvoted));
+      onChange.run();
+      return;
+    }
+    verifiedIndex = check.confirmedIndex();
+    boolean wasDisputed = dispute != null;
+    boolean wasWaitedFor = wantedIndex > allowedIndex;
+    long before = allowedIndex;
+    dispute = verdict instanceof MajorityCheck.Disputed open ? Explanations.of(open) : null;
+    long unverifiable = verdict instanceof MajorityCheck.NoMajority ? wantedIndex : 0;
+    allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
+    if (dispute == null) {
+      suspendNanos = NEVER;
+      suspension = null;
+    } else if (!wasDisputed) {
+      suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
+    } else if (nowNanos >= suspendNanos && suspension == null) {
+      LOG.error("this replica refuses clients: {}", dispute);
+      suspension = dispute;
+      onChange.run();
+    }
+    if (dispute == null && (wasDisputed || (wasWaitedFor && allowedIndex > before))) {
+      onChange.run();
+    }
+  }
+
+  /** Saves the confirmed results if that is due, and returns when it will be. */
+  private long save(long nowNanos) {
+    boolean flushing = afterFlush != null && (wantedIndex <= allowedIndex || dispute != null);
+    Position confirmed = check.confirmed();
+    boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
+    if (!flushing && (!unsaved || nowNanos < saveNanos)) {
+      return unsaved ? saveNanos : NEVER;
+    }
+    ResultRecord record = confirmed == null ? null : ResultRecord.of(history, confirmed, version);
+    if (record != null && unsaved) {
+      file.save(record);
+      savedSlot = record.end().slot();
+      saveNanos = nowNanos + SAVE_EVERY_NANOS;
+    }
+    if (flushing) {
+      finishFlush(record);
+    }
+    return NEVER;
+  }
+
+  private void finishFlush(@Nullable ResultRecord record) {
+    Consumer<@Nullable ResultRecord> then = afterFlush;
+    afterFlush = null;
+    if (then != null) {
+      then.accept(record);
+    }
+  }
+}

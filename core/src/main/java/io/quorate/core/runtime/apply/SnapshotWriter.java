@@ -1,0 +1,198 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.apply.Capture;
+import io.quorate.core.apply.StateNotSaved;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.storage.SnapshotLeases;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes one captured snapshot at a time, beside further applies. */
+public final class SnapshotWriter implements Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
+
+  /** How long a snapshot waits for its verification, for example behind a long replay. */
+  private static final long VERIFY_TIMEOUT_NANOS = 5_000_000_000L;
+
+  private record Request(
+      Capture capture, String nonce, long deadlineNanos, @Nullable ReplySink sink, long tag) {}
+
+  private final AtomicReference<@Nullable Request> request = new AtomicReference<>();
+  private final SnapshotStore store;
+  private final NodeId self;
+  private final SnapshotLeases leases;
+  private final int keep;
+  private final HaltSwitch halt;
+  private final ConsensusMetrics metrics;
+  private final DiskMonitor disk;
+  private final LoopQueue loop;
+  private final ResultVerifier verifier;
+  private ActorHost.@Nullable Handle handle;
+
+  public SnapshotWriter(
+      LoopQueue loop,
+      SnapshotStore store,
+      SnapshotLeases leases,
+      NodeId self,
+      int keep,
+      HaltSwitch halt,
+      ConsensusMetrics metrics,
+      DiskMonitor disk,
+      ResultVerifier verifier) {
+    this.verifier = verifier;
+    this.loop = loop;
+    this.store = store;
+    this.leases = leases;
+    this.self = self;
+    this.keep = keep;
+    this.halt = halt;
+    this.metrics = metrics;
+    this.disk = disk;
+  }
+
+  public void begin(ActorHost.Handle own) {
+    handle = own;
+    own.wake();
+  }
+
+  /** Whether a snapshot is being written. Any thread. */
+  boolean busy() {
+    return request.get() != null;
+  }
+
+  /** Takes over the capture; only while not busy; by the apply loop. */
+  void offer(Capture capture, Now now, @Nullable ReplySink sink, long tag) {
+    long deadlineNanos = now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
+    request.set(new Request(capture, Long.toHexString(now.wallNanos()), deadlineNanos, sink, tag));
+    wake();
+  }
+
+  public void wake() {
+    ActorHost.Handle own = handle;
+    if (own != null && busy()) {
+      own.wake();
+    }
+  }
+
+  @Override
+  public long turn(Now now) {
+    Request work = request.get();
+    if (halt.halted()) {
+      refuseEverything();
+      return Long.MAX_VALUE;
+    }
+    if (work == null) {
+      return Long.MAX_VALUE;
+    }
+    if (!verifier.allows(work.capture.lastIndex()) && now.monotonicNanos() < work.deadlineNanos) {
+      return work.deadlineNanos;
+    }
+    // Whoever is answered may ask for the next one at once.
+    SnapshotRef saved;
+    try {
+      saved = save(work, now);
+      disk.snapshotTrouble("");
+      loop.report(new Event.SnapshotSaved(saved));
+      request.set(null);
+    } catch (NoSpace | StateNotSaved e) {
+      note(e);
+      request.set(null);
+      answer(work.sink, work.tag, RefusalCode.OVERLOADED, String.valueOf(e.getMessage()));
+      return Long.MAX_VALUE;
+    } catch (RuntimeException e) {
+      request.set(null);
+      answer(work.sink, work.tag, RefusalCode.HALTED, String.valueOf(e.getMessage()));
+      throw e;
+    }
+    if (work.sink != null) {
+      work.sink.done(work.tag, saved.lastIndex(), saved.epoch(), new byte[0]);
+      work.sink.flush();
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private SnapshotRef save(Request work, Now now) {
+    try (Capture capture = work.capture) {
+      String doubt = verifier.doubt();
+      if (doubt != null && capture.lastIndex() > verifier.verifiedIndex()) {
+        throw new StateNotSaved("the state may be wrong: " + doubt);
+      }
+      SnapshotRef draft = capture.draft("");
+      SnapshotRef saved = existing(draft.slot());
+      if (saved == null) {
+        String slot = HexFormat.of().toHexDigits(draft.slot());
+        String epoch = HexFormat.of().toHexDigits(draft.epoch());
+        String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
+        if (!disk.isEnough()) {
+          store.prune(1, leases.pinned(now)); // or the new one may not fit
+        }
+        saved = store.save(capture.draft(id), capture.content());
+        store.prune(disk.isEnough() ? keep : 1, leases.pinned(now));
+        metrics.snapshotsTaken().increment();
+      }
+      return saved;
+    }
+  }
+
+  /** The state could not be captured. By the apply loop. */
+  void refuse(StateNotSaved failure, @Nullable ReplySink sink, long tag) {
+    note(failure);
+    answer(sink, tag, RefusalCode.OVERLOADED, String.valueOf(failure.getMessage()));
+  }
+
+  /** Nothing is lost: the log stays as long as it is, and the apply loop asks again. */
+  private void note(RuntimeException failure) {
+    String why = String.valueOf(failure.getMessage());
+    if (!disk.lacksSnapshot()) {
+      LOG.warn("a snapshot was not taken: {}", why);
+      LOG.debug("in full", failure);
+    }
+    disk.snapshotTrouble(why);
+  }
+
+  private static void answer(@Nullable ReplySink sink, long tag, RefusalCode code, String why) {
+    if (sink != null) {
+      sink.refused(tag, Refusal.of(code, why));
+      sink.flush();
+    }
+  }
+
+  /** Answers whoever waits; once the replica is halted. */
+  public void refuseEverything() {
+    Request left = request.getAndSet(null);
+    if (left != null) {
+      left.capture.close();
+      answer(left.sink, left.tag, RefusalCode.HALTED, halt.sentence());
+    }
+  }
+
+  /**
+   * The newest snapshot if it is of this slot: a second one would hold the same, and which of the
+   * two is pruned as the older one would be a matter of names.
+   */
+  private @Nullable SnapshotRef existing(long slot) {
+    List<SnapshotRef> complete = store.list();
+    SnapshotRef newest = complete.isEmpty() ? null : complete.get(complete.size() - 1);
+    return newest != null && newest.slot() == slot ? newest : null;
+  }
+}

@@ -1,0 +1,146 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.QueryFailed;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.outbox.Question;
+import io.quorate.core.port.Clock;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.ReadCall;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Asks the state machine for reads, once it is as far as they need. Confined to the apply loop. */
+final class StateReads {
+  private record Waiting(ReadCall call, ReadCall.Terms terms) {}
+
+  private final Applier applier;
+  private final int waitingMax;
+  private final Clock clock;
+  private final QueryTime time;
+  private final ConsensusMetrics metrics;
+  private final Predicate<ReadCall> askAgain;
+  private final Consumer<ReplySink> touch;
+  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  /**
+   * Begins without any.
+   *
+   * @param askAgain lets the protocol decide once more about a read; false if it has no room
+   * @param touch told each sink that was given an answer, to be flushed later
+   */
+  StateReads(
+      Applier applier,
+      int waitingMax,
+      Clock clock,
+      QueryTime time,
+      ConsensusMetrics metrics,
+      Predicate<ReadCall> askAgain,
+      Consumer<ReplySink> touch) {
+    this.applier = applier;
+    this.waitingMax = waitingMax;
+    this.clock = clock;
+    this.time = time;
+    this.metrics = metrics;
+    this.askAgain = askAgain;
+    this.touch = touch;
+  }
+
+  /** Serves reads that have just come, or keeps them. */
+  void add(List<ReadCall> calls, ReadCall.Terms terms) {
+    for (ReadCall call : calls) {
+      if (isReached(terms)) {
+        serve(call, terms);
+      } else if (waiting.size() < waitingMax) {
+        waiting.add(new Waiting(call, terms));
+      } else {
+        refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many reads wait"));
+      }
+    }
+  }
+
+  /** Serves what the state has reached; refuses what waited too long. */
+  void turn(Now now) {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
+      Waiting read = each.next();
+      if (isReached(read.terms)) {
+        each.remove();
+        serve(read.call, read.terms);
+      } else if (read.call.deadlineNanos() <= now.monotonicNanos()) {
+        each.remove();
+        refuse(
+            read.call,
+            Refusal.of(RefusalCode.NOT_READY, "the state asked for was not reached in time here"));
+      }
+    }
+  }
+
+  /** When the first one will have waited too long. */
+  long deadlineNanos() {
+    Waiting first = waiting.peekFirst();
+    return first == null ? Long.MAX_VALUE : first.call.deadlineNanos();
+  }
+
+  private boolean isReached(ReadCall.Terms terms) {
+    return applier.appliedSlot() >= terms.minSlot() && applier.appliedIndex() >= terms.minIndex();
+  }
+
+  private void serve(ReadCall call, ReadCall.Terms terms) {
+    if (terms.freshUntilNanos() != ReadCall.EVER) {
+      long nowNanos = clock.now().monotonicNanos();
+      if (nowNanos - terms.freshUntilNanos() > 0) {
+        decideAgain(call, nowNanos);
+        return;
+      }
+    }
+    byte[] answer;
+    try {
+      Question question = call.question();
+      answer =
+          question == null
+              ? applier.query(call.query(), time.next())
+              : question.answer(applier.outbox(), time.next());
+    } catch (QueryFailed failure) { // the user's own code: an answer to this caller only
+      refuse(call, failure.refusal());
+      return;
+    }
+    metrics.readsServed().increment();
+    call.sink().done(call.tag(), applier.appliedIndex(), 0, answer);
+    touch.accept(call.sink());
+  }
+
+  /** Between the proof and this moment more time has passed than the caller allows. */
+  private void decideAgain(ReadCall call, long nowNanos) {
+    if (call.deadlineNanos() - nowNanos <= 0) {
+      refuse(
+          call,
+          Refusal.of(RefusalCode.NOT_READY, "the state here was older than the bound allows"));
+    } else if (!askAgain.test(call)) {
+      refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many reads wait"));
+    }
+  }
+
+  /** Refuses all that wait. */
+  void refuseAll(Refusal why) {
+    for (Waiting read = waiting.poll(); read != null; read = waiting.poll()) {
+      refuse(read.call, why);
+    }
+  }
+
+  /** Refuses one. */
+  void refuse(ReadCall call, Refusal why) {
+    call.sink().refused(call.tag(), why);
+    touch.accept(call.sink());
+  }
+}

@@ -1,0 +1,151 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Admission;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Slab;
+import io.quorate.core.outbox.Firing;
+import io.quorate.core.outbox.Timers;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.time.GroupTime;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * A leader's duty towards timers: propose to fire those whose time has come. Whether they fire is
+ * decided at apply, by consensus time, alike everywhere. Confined to the apply loop, but for
+ * refusals.
+ */
+final class TimerProposer implements ReplySink {
+  private static final int AT_ONCE_MAX = 4096;
+  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Applier applier;
+  private final Batcher batcher;
+  private final Admission admission;
+  private final GroupTime time;
+  private final Supplier<RoleChange> role;
+  private final LoopQueue loop;
+  private final ApplyQueue apply;
+
+  /** Proposed and not answered yet: until they are nobody can tell which are still to be fired. */
+  private final AtomicInteger underWay = new AtomicInteger();
+
+  private volatile boolean refused;
+  private long notBeforeNanos = Long.MIN_VALUE;
+
+  // Consensus time when this replica was told that its own is ahead of it, and when that was.
+  private boolean ahead;
+  private boolean wasEarly;
+  private long provedNanos;
+  private long provedAtNanos;
+
+  TimerProposer(
+      Applier applier,
+      Batcher batcher,
+      Admission admission,
+      GroupTime time,
+      Supplier<RoleChange> role,
+      LoopQueue loop,
+      ApplyQueue apply) {
+    this.applier = applier;
+    this.batcher = batcher;
+    this.admission = admission;
+    this.time = time;
+    this.role = role;
+    this.loop = loop;
+    this.apply = apply;
+  }
+
+  /** Does what is due; returns when it wants to look again. */
+  long turn(Now now) {
+    Timers timers = applier.outbox().timers();
+    if (timers.size() == 0 || underWay.get() > 0 || role.get().role() != Role.LEADER) {
+      return Long.MAX_VALUE;
+    }
+    long nowNanos = now.monotonicNanos();
+    if (refused) {
+      refused = false;
+      notBeforeNanos = nowNanos + LOOK_AGAIN_NANOS;
+    }
+    if (wasEarly) {
+      wasEarly = false;
+      ahead = true;
+      provedNanos = applier.timeFloorNanos();
+      provedAtNanos = nowNanos;
+    }
+    if (nowNanos < notBeforeNanos) {
+      return notBeforeNanos;
+    }
+    long timeNanos = timeAt(now);
+    long nextNanos = timers.nextNanos();
+    if (nextNanos > timeNanos) {
+      long waitNanos = nextNanos - timeNanos;
+      return waitNanos < 0 ? Long.MAX_VALUE : saturated(nowNanos, waitNanos);
+    }
+    return propose(timers, timeNanos) ? Long.MAX_VALUE : nowNanos + LOOK_AGAIN_NANOS;
+  }
+
+  /**
+   * Consensus time as this replica would tell it, unless the log has shown that to be ahead. Then
+   * it is counted from there, a little too fast: so a long wait is cut in a few steps to what is
+   * left.
+   */
+  private long timeAt(Now now) {
+    long floorNanos = applier.timeFloorNanos();
+    long toldNanos = time.at(now, floorNanos).wallNanos();
+    long passedNanos = now.monotonicNanos() - provedAtNanos;
+    return ahead
+        ? Math.max(floorNanos, Math.min(toldNanos, provedNanos + passedNanos + passedNanos / 64))
+        : toldNanos;
+  }
+
+  private static long saturated(long nowNanos, long waitNanos) {
+    long atNanos = nowNanos + waitNanos;
+    return atNanos < nowNanos ? Long.MAX_VALUE : atNanos;
+  }
+
+  private boolean propose(Timers timers, long timeNanos) {
+    boolean proposed = false;
+    for (Firing firing : timers.due(timeNanos, AT_ONCE_MAX)) {
+      byte[] payload = firing.encode();
+      if (!admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
+        break;
+      }
+      underWay.incrementAndGet();
+      batcher.append(CommandKind.TIMER, 0, 0, 0, payload, 0, payload.length, this, 0);
+      proposed = true;
+    }
+    if (proposed) {
+      loop.wake();
+    }
+    return proposed;
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    wasEarly |= result.length == Long.BYTES; // by so much
+    underWay.decrementAndGet();
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    refused = true;
+    underWay.decrementAndGet();
+  }
+
+  @Override
+  public void flush() {
+    apply.wake();
+  }
+}

@@ -1,0 +1,94 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.Lead;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Role;
+import io.quorate.api.RoleChange;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.replica.Replica;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does one duty whenever its replica leads. Each leadership begins with a linearizable read on the
+ * own replica: once that is answered it has applied everything up to its take-over and proved that
+ * it leads.
+ */
+final class DutyRunner implements Consumer<RoleChange> {
+  private static final long ASK_AGAIN_MILLIS = 100;
+  private static final byte[] NOTHING = {};
+
+  private final Lead.Duty duty;
+  private final Replica replica;
+  private final ReplicatedLog log;
+  private @Nullable LeaderTerm present;
+  private boolean closed;
+
+  DutyRunner(Lead.Duty duty, Replica replica, ReplicatedLog log) {
+    this.duty = duty;
+    this.replica = replica;
+    this.log = log;
+  }
+
+  @Override
+  public synchronized void accept(RoleChange change) {
+    boolean leads = change.role() == Role.LEADER;
+    if (present != null && !(leads && change.epoch() == present.epoch())) {
+      present.end();
+      present = null;
+    }
+    if (leads && present == null && !closed) {
+      LeaderTerm next = new LeaderTerm(change.epoch(), log);
+      present = next;
+      next.run(() -> begin(next));
+    }
+  }
+
+  private void begin(LeaderTerm tenure) throws Exception {
+    while (leads(tenure)) {
+      // The read is a proof only if the same epoch leads before and after it.
+      if (isAnswered() && leads(tenure)) {
+        duty.begin(tenure);
+        return;
+      }
+      Thread.sleep(ASK_AGAIN_MILLIS);
+    }
+  }
+
+  private boolean leads(LeaderTerm tenure) {
+    io.quorate.core.protocol.RoleChange role = replica.role();
+    return role.role() == Role.LEADER && role.epoch() == tenure.epoch() && !tenure.isOver();
+  }
+
+  private boolean isAnswered() throws Exception {
+    CompletableFuture<Boolean> answered = new CompletableFuture<>();
+    replica.ask(
+        (outbox, now) -> NOTHING,
+        new ReplySink() {
+          @Override
+          public void done(long tag, long index, long epoch, byte[] result) {
+            answered.complete(true);
+          }
+
+          @Override
+          public void refused(long tag, Refusal refusal) {
+            answered.complete(false);
+          }
+
+          @Override
+          public void flush() {}
+        });
+    return answered.get();
+  }
+
+  /** The threads that may still work for a moment. */
+  synchronized List<Thread> close() {
+    closed = true;
+    return present == null ? List.of() : present.end();
+  }
+}

@@ -1,0 +1,125 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.effect.Attempt;
+import io.quorate.api.effect.EffectHandler;
+import io.quorate.api.effect.EffectOptions;
+import io.quorate.api.effect.GivenUp;
+import io.quorate.core.port.EffectHost;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls each handler on a virtual thread of its own, which is interrupted when the time is up. */
+public final class EffectThreads implements EffectHost {
+  private static final Logger LOG = LoggerFactory.getLogger(EffectThreads.class);
+
+  /** A handler, and how it is used. */
+  public record Registered(EffectHandler handler, EffectOptions options) {}
+
+  private final Map<String, Registered> handlers;
+  private final Map<String, EffectOptions> types = new TreeMap<>();
+
+  /** Has these handlers, by the type of effect. */
+  public EffectThreads(Map<String, Registered> handlers) {
+    this.handlers = Map.copyOf(handlers);
+    handlers.forEach((type, registered) -> types.put(type, registered.options()));
+  }
+
+  @Override
+  public Map<String, EffectOptions> types() {
+    return types;
+  }
+
+  @Override
+  public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
+    Registered registered = handlers.get(type);
+    if (registered == null) {
+      throw new IllegalArgumentException("there is no handler for effects of type " + type);
+    }
+    return new Call(type, registered.handler(), payload, attempt, listener).start();
+  }
+
+  /** One attempt; whoever ends it first is heard, the others are not. */
+  private static final class Call implements Running {
+    private final String type;
+    private final EffectHandler handler;
+    private final byte[] payload;
+    private final Attempt attempt;
+    private final Listener listener;
+    private final AtomicBoolean over = new AtomicBoolean();
+    private final Thread worker;
+
+    Call(String type, EffectHandler handler, byte[] payload, Attempt attempt, Listener listener) {
+      this.type = type;
+      this.handler = handler;
+      this.payload = payload;
+      this.attempt = attempt;
+      this.listener = listener;
+      this.worker = Thread.ofVirtual().name("quorate-effect-" + type).unstarted(this::work);
+    }
+
+    Call start() {
+      worker.start();
+      Thread unused = Thread.ofVirtual().name("quorate-effect-timeout").start(this::watch);
+      return this;
+    }
+
+    private void work() {
+      try {
+        byte[] answer = handler.handle(payload, attempt);
+        if (over.compareAndSet(false, true)) {
+          listener.done(answer);
+        }
+      } catch (GivenUp e) {
+        fail(String.valueOf(e.getMessage()), true);
+      } catch (Throwable e) { // errors, too: they are of the user's code, and end this attempt only
+        LOG.debug("the handler of {} failed", type, e);
+        fail(String.valueOf(e), false);
+      }
+    }
+
+    /** A handler that ignores the interrupt goes on, but nobody waits for it. */
+    private void watch() {
+      try {
+        if (!worker.join(attempt.timeout())) {
+          fail("it did not end within " + attempt.timeout().toMillis() + " ms", false);
+          worker.interrupt();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    private void fail(String trouble, boolean forGood) {
+      if (!over.compareAndSet(false, true)) {
+        return;
+      }
+      if (forGood || attempt.last()) {
+        LOG.warn(
+            "effect {} of type {} is a dead letter after attempt {}: {}",
+            attempt.key(),
+            type,
+            attempt.number(),
+            trouble);
+      } else {
+        LOG.info(
+            "effect {} of type {} failed, attempt {}: {}",
+            attempt.key(),
+            type,
+            attempt.number(),
+            trouble);
+      }
+      listener.failed(trouble, forGood);
+    }
+
+    @Override
+    public void stop() {
+      over.set(true);
+      worker.interrupt();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.Lead;
+import io.quorate.api.Receipt;
+import io.quorate.api.ReplicatedLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A {@link Lead}, with the threads that work under it. */
+final class LeaderTerm implements Lead {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
+
+  private final long epoch;
+  private final ReplicatedLog log;
+  private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean over;
+
+  LeaderTerm(long epoch, ReplicatedLog log) {
+    this.epoch = epoch;
+    this.log = log;
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public ReplicatedLog log() {
+    return log;
+  }
+
+  @Override
+  public boolean isOver() {
+    return over;
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submit(byte[] command) {
+    return log.submitAs(epoch, command);
+  }
+
+  @Override
+  public void every(Duration period, Task task) {
+    if (period.isNegative() || period.isZero()) {
+      throw new IllegalArgumentException("the period must be positive, was " + period);
+    }
+    long periodNanos = TimeUnit.NANOSECONDS.convert(period);
+    run(() -> repeat(periodNanos, task));
+  }
+
+  /** Runs it on a thread that is interrupted when this is over. */
+  synchronized void run(Task work) {
+    if (over) {
+      return;
+    }
+    threads.removeIf(thread -> !thread.isAlive());
+    threads.add(Thread.ofVirtual().name("quorate-lead").start(() -> attempt(work)));
+  }
+
+  private void repeat(long periodNanos, Task task) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      attempt(task);
+      boolean unused = Thread.interrupted(); // by the task itself; else this is over, too
+      if (over) {
+        return;
+      }
+      long sinceNanos = System.nanoTime() - startNanos;
+      startNanos += sinceNanos / periodNanos * periodNanos;
+      TimeUnit.NANOSECONDS.sleep(periodNanos - sinceNanos % periodNanos);
+    }
+  }
+
+  private void attempt(Task task) {
+    try {
+      task.run();
+    } catch (Throwable e) { // errors, too: they are of the user's code, and end this run only
+      if (over) {
+        LOG.debug("what the leader of epoch {} did was ended", epoch, e);
+      } else {
+        LOG.warn("what the leader of epoch {} does failed", epoch, e);
+      }
+    }
+  }
+
+  /** Leadership is lost. The other threads that may still work for a moment. */
+  synchronized List<Thread> end() {
+    over = true;
+    threads.remove(Thread.currentThread()); // whoever ends it from within has more to do
+    threads.forEach(Thread::interrupt);
+    return List.copyOf(threads);
+  }
+}

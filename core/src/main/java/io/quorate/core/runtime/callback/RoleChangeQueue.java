@@ -1,0 +1,69 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.RoleChange;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells one listener of changes, in their order, on a virtual thread that lives while there is
+ * something to tell. The oldest are left out for one that is too slow, the last one never.
+ */
+final class RoleChangeQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(RoleChangeQueue.class);
+  private static final int WAITING_MAX = 64;
+
+  private final Consumer<RoleChange> listener;
+  private final ArrayDeque<RoleChange> waiting = new ArrayDeque<>();
+  private boolean closed;
+  private @Nullable Thread teller;
+
+  RoleChangeQueue(Consumer<RoleChange> listener) {
+    this.listener = listener;
+  }
+
+  /** Any thread; never blocks. */
+  synchronized void offer(RoleChange change) {
+    if (closed) {
+      return;
+    }
+    if (waiting.size() == WAITING_MAX) {
+      waiting.removeFirst();
+    }
+    waiting.addLast(change);
+    if (teller == null) {
+      teller = Thread.ofVirtual().name("quorate-role").start(this::tell);
+    }
+  }
+
+  private void tell() {
+    for (RoleChange next = take(); next != null; next = take()) {
+      try {
+        listener.accept(next);
+      } catch (Throwable e) { // errors, too: they are of the user's code, and end this call only
+        LOG.warn("a listener failed on the change to {} in epoch {}", next.role(), next.epoch(), e);
+      }
+    }
+  }
+
+  private synchronized @Nullable RoleChange take() {
+    RoleChange next = waiting.pollFirst();
+    if (next == null) {
+      teller = null;
+    }
+    return next;
+  }
+
+  /** Takes no more. The thread that tells the last one; null if nothing is left. */
+  synchronized @Nullable Thread close() {
+    closed = true;
+    while (waiting.size() > 1) {
+      waiting.removeFirst();
+    }
+    return teller;
+  }
+}

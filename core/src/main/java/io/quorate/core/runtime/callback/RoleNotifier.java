@@ -1,0 +1,153 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.Lead;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Role;
+import io.quorate.api.RoleChange;
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.replica.Replica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Serves those whose work depends on the role of a replica: listeners, and duties of the leader.
+ * Passes everything on to another observer.
+ */
+public final class RoleNotifier implements Observer, AutoCloseable {
+  /** How long the end of a replica waits for work that was interrupted. */
+  private static final Duration LAST_WORK_MAX = Duration.ofSeconds(1);
+
+  /** Who is served; the same for every replica that is started with them. */
+  public record Users(List<Consumer<RoleChange>> listeners, List<Lead.Duty> duties) {
+    /** Nobody. */
+    public static final Users NONE = new Users(List.of(), List.of());
+
+    /** Keeps them as they are now. */
+    public Users {
+      listeners = List.copyOf(listeners);
+      duties = List.copyOf(duties);
+    }
+
+    /** Whether there is nobody to serve. */
+    public boolean isEmpty() {
+      return listeners.isEmpty() && duties.isEmpty();
+    }
+  }
+
+  private final Users users;
+  private final Observer next;
+  private final List<RoleChangeQueue> feeds = new ArrayList<>();
+  private final List<DutyRunner> tenures = new ArrayList<>();
+  private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
+  private boolean stopped;
+
+  /** Serves nobody before {@link #begin}. */
+  public RoleNotifier(Users users, Observer next) {
+    this.users = users;
+    this.next = next;
+  }
+
+  /**
+   * Tells everybody of the present role, and from now on of each change.
+   *
+   * @param replica that this observes
+   * @param log what duties work with
+   */
+  public synchronized void begin(Replica replica, ReplicatedLog log) {
+    for (Lead.Duty duty : users.duties()) {
+      tenures.add(new DutyRunner(duty, replica, log));
+    }
+    tenures.forEach(each -> feeds.add(new RoleChangeQueue(each)));
+    users.listeners().forEach(each -> feeds.add(new RoleChangeQueue(each)));
+    feeds.forEach(feed -> feed.offer(last));
+  }
+
+  @Override
+  public void onRole(io.quorate.core.protocol.RoleChange change) {
+    next.onRole(change);
+    Optional<NodeId> leader = Optional.ofNullable(change.leader());
+    tell(new RoleChange(change.role(), change.epoch(), leader, change.reason()), false);
+  }
+
+  @Override
+  public void onHalt(String reason) {
+    next.onHalt(reason);
+    stop(Role.HALTED, reason);
+  }
+
+  @Override
+  public void onStandAside(String reason) {
+    next.onStandAside(reason);
+    stop(Role.RECOVERING, reason);
+  }
+
+  private synchronized void stop(Role role, String reason) {
+    tell(new RoleChange(role, last.epoch(), Optional.empty(), reason), true);
+  }
+
+  /** A replica that stopped for good has no other role any more, whatever its loop still says. */
+  private synchronized void tell(RoleChange change, boolean forGood) {
+    boolean same =
+        change.role() == last.role()
+            && change.epoch() == last.epoch()
+            && change.leader().equals(last.leader());
+    if (stopped || same) {
+      return;
+    }
+    stopped = forGood;
+    last = change;
+    feeds.forEach(feed -> feed.offer(change));
+  }
+
+  @Override
+  public void onCommit(long slot) {
+    next.onCommit(slot);
+  }
+
+  @Override
+  public void onApplied(Entry entry) {
+    next.onApplied(entry);
+  }
+
+  @Override
+  public void onTrace(Trace trace) {
+    next.onTrace(trace);
+  }
+
+  /**
+   * Ends all duties, and tells nothing new. Waits for those who work for this replica, but not for
+   * long.
+   */
+  @Override
+  public void close() {
+    List<Thread> working = new ArrayList<>();
+    synchronized (this) {
+      stopped = true;
+      feeds.forEach(feed -> {
+        Thread teller = feed.close();
+        if (teller != null) {
+          working.add(teller);
+        }
+      });
+    }
+    tenures.forEach(each -> working.addAll(each.close()));
+    working.remove(Thread.currentThread()); // one of them ends the replica: it has more to do
+    long deadline = System.nanoTime() + LAST_WORK_MAX.toNanos();
+    try {
+      for (Thread each : working) {
+        each.join(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    working.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,211 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.batch.Admission;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogView;
+import io.quorate.core.log.Slab;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.session.VersionRows;
+import io.quorate.core.version.PeerVersions;
+import io.quorate.core.version.UpgradeRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's handling of state machine versions: it activates a version that all voters support,
+ * and keeps commands out of the log that the active version cannot apply. {@link #turn} is confined
+ * to the replica's loop; the other methods are thread-safe.
+ */
+public final class VersionManager {
+  private static final long RETRY_NANOS = 1_000_000_000;
+  private static final long POLL_NANOS = 20_000_000;
+
+  private final StateMachine machine;
+  private final int version;
+  private final boolean automatic;
+  private final long startDelayNanos;
+  private final PeerVersions peers;
+  private final MembershipTracker group;
+  private final ApplyProgress progress;
+  private final Batcher batcher;
+  private final Admission admission;
+  private long ledEpoch = -1;
+  private long notBeforeNanos;
+
+  /** The version with which this leader started a new group; 0 if it did not. */
+  private volatile int initialVersion;
+
+  public VersionManager(
+      NodeId self,
+      StateMachine machine,
+      boolean automatic,
+      Backend.Needs needs,
+      MembershipTracker group,
+      ApplyProgress progress,
+      Batcher batcher,
+      Admission admission) {
+    this.machine = machine;
+    this.version = Math.max(VersionRows.INITIAL, machine.version());
+    this.automatic = automatic;
+    // A leader on an object store needs no peers, so it may not have found them all yet.
+    this.startDelayNanos = needs.objects() ? RETRY_NANOS : 0;
+    this.peers = new PeerVersions(self, version);
+    this.group = group;
+    this.progress = progress;
+    this.batcher = batcher;
+    this.admission = admission;
+  }
+
+  /** Returns the highest version that this replica's code supports. */
+  public int version() {
+    return version;
+  }
+
+  /** Returns true if this replica's code supports a higher version than the active one. */
+  public boolean canUpgrade() {
+    return progress.version() < version;
+  }
+
+  public PeerVersions peers() {
+    return peers;
+  }
+
+  /**
+   * Proposes a version if one is due. Must be called before a new leader proposes any command.
+   *
+   * @return the time of the next call
+   */
+  long turn(long nowNanos, RoleChange role, LogView log) {
+    if (role.role() != Role.LEADER || !canUpgrade()) {
+      return Long.MAX_VALUE;
+    }
+    if (role.epoch() != ledEpoch) {
+      ledEpoch = role.epoch();
+      notBeforeNanos = nowNanos + startDelayNanos;
+      initialVersion = 0;
+      // A new group has nothing to roll back to, so it starts with the version of its code.
+      if (hasNoCommands(log) && propose(version, null, 0)) {
+        initialVersion = version;
+        notBeforeNanos = nowNanos + RETRY_NANOS;
+      }
+    }
+    int next = nextVersion();
+    if (next <= progress.version()) {
+      return Long.MAX_VALUE;
+    }
+    if (nowNanos >= notBeforeNanos && isCurrent(role) && propose(next, null, 0)) {
+      notBeforeNanos = nowNanos + RETRY_NANOS;
+      return nowNanos;
+    }
+    return Math.max(notBeforeNanos, nowNanos + POLL_NANOS);
+  }
+
+  /** Returns why a user's command must not be logged; null if it may be. */
+  public @Nullable Refusal validate(byte[] command, RoleChange role) {
+    int required;
+    try {
+      required = machine.requiredVersion(command);
+    } catch (Exception | Error e) { // garbage can overflow a decoder's stack, which harms nothing
+      return rejected("the command cannot be decoded, and was not logged: " + e);
+    }
+    // Read first: the version is published before the epoch.
+    boolean current = isCurrent(role);
+    int active = progress.version();
+    if (required <= active) {
+      return null;
+    }
+    String problem =
+        "the command needs version " + required + ", but version " + active + " is active";
+    if (!current || required <= nextVersion()) {
+      return Refusal.of(RefusalCode.NOT_READY, problem);
+    }
+    String obstacle = peers.obstacle(voters(), required, false);
+    return rejected(problem + ": " + (obstacle == null ? "run quorate admin upgrade" : obstacle));
+  }
+
+  /** Carries out an operator's request, and answers once the version is active. */
+  public void upgrade(UpgradeRequest request, RoleChange role, ReplySink sink, long tag) {
+    boolean current = isCurrent(role);
+    int active = progress.version();
+    int wanted = request.version() > 0 ? request.version() : peers.supportedByAny(voters());
+    byte[] result = new UpgradeRequest.Result(active, Math.max(active, wanted)).encode();
+    String obstacle = wanted > active ? peers.obstacle(voters(), wanted, request.force()) : null;
+    if (role.role() != Role.LEADER) {
+      sink.refused(tag, Refusal.notLeader(role.leader()));
+    } else if (!current) {
+      sink.refused(tag, Refusal.of(RefusalCode.NOT_READY, "the leader is still applying its log"));
+    } else if (request.version() > 0 && wanted < active) {
+      sink.refused(tag, rejected("version " + active + " is active, and cannot be lowered"));
+    } else if (obstacle != null) {
+      sink.refused(tag, rejected("version " + wanted + " cannot be activated: " + obstacle));
+    } else if (wanted <= active || request.dryRun()) {
+      sink.done(tag, progress.appliedIndex(), role.epoch(), result);
+    } else if (!propose(wanted, new FixedResult(sink, result), tag)) {
+      sink.refused(tag, Refusal.of(RefusalCode.OVERLOADED, "too many commands are in flight"));
+    }
+    sink.flush();
+  }
+
+  /** Returns the version that this leader will activate without an operator. */
+  private int nextVersion() {
+    return Math.max(initialVersion, automatic ? peers.supportedByAll(voters()) : 0);
+  }
+
+  private List<NodeId> voters() {
+    return group.latest().voters();
+  }
+
+  /** Returns true if this replica leads and has applied all entries of earlier leaders. */
+  private boolean isCurrent(RoleChange role) {
+    return role.role() == Role.LEADER && progress.appliedEpoch() == role.epoch();
+  }
+
+  private boolean propose(int next, @Nullable ReplySink sink, long tag) {
+    byte[] payload = VersionRows.proposal(next);
+    if (!admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
+      return false;
+    }
+    batcher.prepend(CommandKind.OPEN_SESSION, payload, sink, tag);
+    return true;
+  }
+
+  private static boolean hasNoCommands(LogView log) {
+    Entry last = log.get(log.lastSlot());
+    return log.lastSlot() == 0 || (last != null && last.lastIndex() == 0);
+  }
+
+  private static Refusal rejected(String why) {
+    return Refusal.of(RefusalCode.UNSUPPORTED, why);
+  }
+
+  /** Replaces the result of the logged command. */
+  private record FixedResult(ReplySink sink, byte[] result) implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] logged) {
+      sink.done(tag, index, epoch, result);
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      sink.refused(tag, refusal);
+    }
+
+    @Override
+    public void flush() {
+      sink.flush();
+    }
+  }
+}

@@ -1,0 +1,7 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+/** The replica loop, which runs the protocol and carries out its output. It never blocks. */
+@NullMarked
+package io.quorate.core.runtime.loop;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,150 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.core.batch.Batch;
+import io.quorate.core.events.EventQuestions;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.Slab;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.port.Gateway.ReplySink;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What waits for the apply loop, and how that is woken. Any thread may add; the apply loop takes.
+ */
+public final class ApplyQueue {
+  /** Of entries that are read back from the disk, so much is in memory at a time. */
+  public static final int READ_BACK_BYTES_MAX = 4 << 20;
+
+  /** A command of a session that was admitted before. Its bytes count as admitted. */
+  public record Retry(
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      ReplySink sink,
+      long tag,
+      long generation,
+      long deadlineNanos) {
+    public long admittedBytes() {
+      return (long) Slab.RECORD_HEADER_BYTES + payload.length;
+    }
+  }
+
+  /** Something to do, in the order in which it came. */
+  public sealed interface Task {
+    record Apply(Entry entry, @Nullable Batch batch) implements Task {}
+
+    /** Entries that are no longer in memory, from {@code fromSlot}, one for each batch. */
+    record Range(long fromSlot, @Nullable Batch[] batches) implements Task {}
+
+    record Install(SnapshotRef snapshot) implements Task {}
+
+    record Reads(List<ReadCall> calls, ReadCall.Terms terms) implements Task {}
+
+    record Watch(EventQuestions.Asked question) implements Task {}
+
+    record Repeat(Retry retry) implements Task {}
+
+    record TakeSnapshot(ReplySink sink, long tag) implements Task {}
+  }
+
+  // Entries are bounded by the backlog limit of the loop, reads by their own queues and limit.
+  private final MpscUnboundedAtomicArrayQueue<Task> tasks =
+      new MpscUnboundedAtomicArrayQueue<>(1024);
+  private final AtomicLong backlogBytes = new AtomicLong();
+  private final AtomicLong repairs = new AtomicLong();
+  private ActorHost.@Nullable Handle handle;
+
+  /** From now on the apply loop has turns. */
+  public void begin(ActorHost.Handle own) {
+    handle = own;
+    own.wake();
+  }
+
+  /** A committed entry, the next one; by the replica's loop, which wakes afterwards. */
+  public void offerEntry(Entry entry, @Nullable Batch batch) {
+    backlogBytes.addAndGet(entry.sizeBytes());
+    tasks.add(new Task.Apply(entry, batch));
+  }
+
+  /** Committed entries that are on disk only. */
+  public void offerRange(long fromSlot, @Nullable Batch[] batches) {
+    backlogBytes.addAndGet(READ_BACK_BYTES_MAX);
+    tasks.add(new Task.Range(fromSlot, batches));
+  }
+
+  /** Replaces the state machine's state. */
+  public void offerInstall(SnapshotRef snapshot) {
+    tasks.add(new Task.Install(snapshot));
+    wake();
+  }
+
+  /** Reads that may be served once {@code minSlot} is applied, and until the given time. */
+  public void offerReads(List<ReadCall> calls, long minSlot, long freshUntilNanos) {
+    tasks.add(new Task.Reads(calls, new ReadCall.Terms(minSlot, 0, freshUntilNanos)));
+    wake();
+  }
+
+  /** A read of the local state that includes {@code minIndex}. */
+  public void offerLocalRead(ReadCall call, long minIndex) {
+    tasks.add(new Task.Reads(List.of(call), new ReadCall.Terms(0, minIndex, ReadCall.EVER)));
+    wake();
+  }
+
+  /** A question for events. */
+  public void offerWatch(EventQuestions.Asked question) {
+    tasks.add(new Task.Watch(question));
+    wake();
+  }
+
+  /** A command of a session that was admitted before. */
+  public void offerRetry(Retry retry) {
+    tasks.add(new Task.Repeat(retry));
+    wake();
+  }
+
+  /** A snapshot now, for an operator. */
+  public void offerSnapshot(ReplySink sink, long tag) {
+    tasks.add(new Task.TakeSnapshot(sink, tag));
+    wake();
+  }
+
+  /** Damaged entries were put back: what waits for one may look again. */
+  public void onRepaired() {
+    repairs.incrementAndGet();
+    wake();
+  }
+
+  public void wake() {
+    ActorHost.Handle own = handle;
+    if (own != null) {
+      own.wake();
+    }
+  }
+
+  /** Committed bytes that wait here. */
+  public long backlogBytes() {
+    return backlogBytes.get();
+  }
+
+  /** How often damaged entries were put back. */
+  public long repairs() {
+    return repairs.get();
+  }
+
+  /** The next task; null if there is none. By the apply loop. */
+  public @Nullable Task poll() {
+    return tasks.poll();
+  }
+
+  /** So many bytes wait no more. By the apply loop. */
+  public void applied(long bytes) {
+    backlogBytes.addAndGet(-bytes);
+  }
+}

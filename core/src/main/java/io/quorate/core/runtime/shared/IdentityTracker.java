@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.core.batch.Admission;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Slab;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.IdentityRows;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the group id on one replica: proposes one if the group has none, stores it in the data
+ * directory once it is applied, and rejects sessions of other groups. Thread-safe.
+ */
+public final class IdentityTracker implements ReplySink {
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  private final Membership members;
+  private final Batcher batcher;
+  private final Admission admission;
+  private final GroupIdentity candidate;
+  private volatile IdentityRows rows = IdentityRows.NONE;
+  private volatile boolean inFlight;
+  private long retryNanos = Long.MIN_VALUE; // confined to the replica's loop
+
+  public IdentityTracker(Membership members, Batcher batcher, Admission admission) {
+    this.members = members;
+    this.batcher = batcher;
+    this.admission = admission;
+    this.candidate = members.proposedIdentity();
+  }
+
+  /** Returns the group id as far as this replica knows it. */
+  public GroupIdentity current() {
+    return members.identity();
+  }
+
+  /** Takes the rows after an entry or a snapshot was applied. May wait for the disk. */
+  @SuppressWarnings("ReferenceEquality") // the table keeps one instance until the rows change
+  public void applied(IdentityRows latest) {
+    if (latest != rows) {
+      rows = latest;
+      inFlight = false;
+      if (latest.current().isKnown()) {
+        members.identify(latest.current());
+      }
+    }
+  }
+
+  /** Returns true if the applied state has no id. */
+  public boolean isMissing() {
+    return !rows.current().isKnown();
+  }
+
+  /**
+   * Proposes an id, unless the group has one or a proposal is in flight. Called before a session is
+   * opened, so that the session learns the id.
+   */
+  public void proposeIfMissing() {
+    if (isMissing()) {
+      propose();
+    }
+  }
+
+  /**
+   * Proposes an id for a group in which no client opens a session. Called on a leader that has
+   * applied its own first entry, since the entries before may still contain the id.
+   *
+   * @return the time of the next call
+   */
+  public long turn(long nowNanos) {
+    if (!isMissing()) {
+      return Long.MAX_VALUE;
+    }
+    if (nowNanos < retryNanos) {
+      return retryNanos;
+    }
+    retryNanos = nowNanos + RETRY_NANOS;
+    propose();
+    return nowNanos;
+  }
+
+  private synchronized void propose() {
+    // Not the candidate: if a client closed the row, the group keeps the id that it had.
+    byte[] payload = IdentityRows.proposal(members.proposedIdentity());
+    if (!inFlight && admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
+      inFlight = true;
+      batcher.append(CommandKind.OPEN_SESSION, 0, 0, 0, payload, 0, payload.length, this, 0);
+    }
+  }
+
+  /**
+   * Checks a command that names a session. Session numbers are log indexes, so another group uses
+   * the same numbers for other clients.
+   *
+   * @param openedIn the group that opened the session; unknown for clients of earlier releases
+   * @return why the command must not be logged; null if it may be
+   */
+  public @Nullable Refusal check(GroupIdentity openedIn, long session) {
+    IdentityRows known = rows;
+    // The candidate counts too: a client may get its session before the rows are published here.
+    boolean ours =
+        !openedIn.isKnown() || openedIn.equals(candidate) || known.ids().contains(openedIn);
+    if (!ours && !known.current().isKnown()) {
+      return Refusal.of(RefusalCode.NOT_READY, "this replica does not know its group id yet");
+    }
+    if (ours && !known.sessions().contains(session)) {
+      return null;
+    }
+    return Refusal.of(
+        RefusalCode.SESSION_EXPIRED,
+        "session " + session + " was opened in another group of the same name: open a new session");
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    // Still counts as in flight: the rows are published right after this entry.
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    inFlight = false;
+  }
+
+  @Override
+  public void flush() {}
+}

@@ -1,0 +1,114 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the connections of a replica, and what its folder remembers, to what the log says of the
+ * members: connections from the moment it says so, memory once that is committed.
+ */
+public final class MembershipTracker {
+  private final Membership members;
+  private final Transport transport;
+  private Configuration inForce = Configuration.UNKNOWN; // guarded by this
+
+  private volatile Configuration latest;
+
+  /**
+   * Creates the watch.
+   *
+   * @param founders the voters until the log or the data directory names others
+   */
+  public MembershipTracker(Membership members, Transport transport, List<NodeId> founders) {
+    Configuration stored = members.configuration();
+    this.latest = stored.members().isEmpty() ? Configuration.ofVoters(founders) : stored;
+    this.members = members;
+    this.transport = transport;
+  }
+
+  /** Returns the latest configuration, committed or not. Never blocks. */
+  public Configuration latest() {
+    return latest;
+  }
+
+  /** The log says so, committed or not. On the loop. */
+  public void inForce(Configuration next) {
+    members.inForce(next);
+    synchronized (this) {
+      inForce = next;
+    }
+    if (!next.members().isEmpty()) {
+      latest = next;
+    }
+    connect();
+  }
+
+  /** An entry was applied. On the apply loop, which may wait for the disk. */
+  public void applied(Entry entry) {
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      committed(entry.slot(), entry.body());
+    }
+  }
+
+  /** A snapshot took the place of entries, of configurations perhaps. */
+  public void installed(SnapshotRef snapshot) {
+    committed(snapshot.slot(), snapshot.configuration());
+  }
+
+  private void committed(long slot, byte[] configuration) {
+    if (configuration.length > 0 && members.committed(slot, Configuration.decode(configuration))) {
+      connect();
+    }
+  }
+
+  /** To whom the log says, and to whom it said before as long as the change is not committed. */
+  private synchronized void connect() {
+    if (inForce.members().isEmpty()) {
+      return; // to join a group: it knows only those whom it asks
+    }
+    TreeMap<NodeId, Member> wanted = new TreeMap<>();
+    members.configuration().members().forEach(member -> wanted.put(member.node(), member));
+    inForce.members().forEach(member -> wanted.put(member.node(), member));
+    transport.members(List.copyOf(wanted.values()));
+  }
+
+  /** Answers who belongs to the group. */
+  public void answer(ReplySink sink, long tag) {
+    Configuration known = members.configuration();
+    if (known.members().isEmpty()) {
+      sink.refused(
+          tag,
+          Refusal.of(
+              RefusalCode.UNSUPPORTED, "this replica does not know the members of its group"));
+    } else {
+      sink.done(tag, 0, 0, new GroupView(members.configuredAt(), known).encode());
+    }
+    sink.flush();
+  }
+
+  /** Why members cannot be changed yet; null if they can. */
+  public @Nullable Refusal refusal() {
+    List<NodeId> older = members.olderReleases();
+    return older.isEmpty()
+        ? null
+        : Refusal.of(
+            RefusalCode.UNSUPPORTED,
+            older.getFirst()
+                + " runs a release that cannot change members: upgrade all replicas first");
+  }
+}

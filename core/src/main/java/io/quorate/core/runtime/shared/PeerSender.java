@@ -1,0 +1,57 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.ProtocolMessage;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers the messages of one turn for each replica, so that they travel together. Confined. */
+public final class PeerSender {
+  private final Transport transport;
+  private final ConsensusMetrics metrics;
+  private final List<NodeId> peers = new ArrayList<>();
+  private final List<@Nullable List<ProtocolMessage>> gathered = new ArrayList<>();
+
+  public PeerSender(Transport transport, ConsensusMetrics metrics) {
+    this.transport = transport;
+    this.metrics = metrics;
+  }
+
+  public void gather(Outgoing message) {
+    int peer = peers.indexOf(message.to());
+    if (peer < 0) {
+      peer = peers.size();
+      peers.add(message.to());
+      gathered.add(null);
+    }
+    List<ProtocolMessage> messages = gathered.get(peer);
+    if (messages == null) {
+      messages = new ArrayList<>(4);
+      gathered.set(peer, messages);
+    }
+    messages.add(message.message());
+  }
+
+  public void gather(List<Outgoing> messages) {
+    for (Outgoing message : messages) {
+      gather(message);
+    }
+  }
+
+  public void flush() {
+    for (int peer = 0; peer < gathered.size(); peer++) {
+      List<ProtocolMessage> messages = gathered.get(peer);
+      if (messages != null) {
+        gathered.set(peer, null);
+        metrics.messagesSent().add(messages.size());
+        transport.send(peers.get(peer), messages);
+      }
+    }
+  }
+}

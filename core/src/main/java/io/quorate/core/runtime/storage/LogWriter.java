@@ -1,0 +1,155 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.storage;
+
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.Clock;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.PeerSender;
+import java.util.ArrayList;
+import java.util.List;
+import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
+
+/**
+ * Makes writes durable: whatever has gathered while the last sync ran shares the next one. Then,
+ * and only then, it sends the messages that waited for the write. Rule: Promise only what is
+ * durable.
+ */
+public final class LogWriter implements Actor {
+  /** More in one sync would delay the acknowledgement of the first write in it for little gain. */
+  private static final long GROUP_BYTES_MAX = 4L << 20;
+
+  /** How soon a write that found no space is tried again. */
+  private static final long TRY_AGAIN_NANOS = 500_000_000;
+
+  private record Request(DurableWrite write, List<Outgoing> releases) {}
+
+  // Bounded by the cores: they stop proposing and acknowledging while writes are outstanding.
+  private final SpscUnboundedAtomicArrayQueue<Request> queue =
+      new SpscUnboundedAtomicArrayQueue<>(256);
+  private final LogStore store;
+  private final PeerSender sender;
+  private final HaltSwitch halt;
+  private final ConsensusMetrics metrics;
+  private final LoopQueue loop;
+  private final ApplyQueue apply;
+  private final DiskMonitor disk;
+  private final Clock clock;
+
+  // What is written next; stays while there is no space for it.
+  private final List<DurableWrite> group = new ArrayList<>();
+  private long bytes;
+  private long token;
+  private long repaired;
+  private boolean synced;
+
+  public LogWriter(
+      LogStore store,
+      PeerSender sender,
+      HaltSwitch halt,
+      ConsensusMetrics metrics,
+      LoopQueue loop,
+      ApplyQueue apply,
+      DiskMonitor disk,
+      Clock clock) {
+    this.store = store;
+    this.sender = sender;
+    this.halt = halt;
+    this.metrics = metrics;
+    this.loop = loop;
+    this.apply = apply;
+    this.disk = disk;
+    this.clock = clock;
+  }
+
+  /** Called by the replica's loop, which wakes this actor afterwards. */
+  public void offer(DurableWrite write, List<Outgoing> releases) {
+    queue.add(new Request(write, releases));
+  }
+
+  @Override
+  public long turn(Now now) {
+    if (halt.halted()) {
+      return Long.MAX_VALUE;
+    }
+    if (group.isEmpty()) {
+      takeGroup();
+    }
+    if (group.isEmpty()) {
+      look(0, now);
+      return disk.nextLookNanos();
+    }
+    long begunNanos = clock.now().monotonicNanos();
+    try {
+      store.write(group);
+    } catch (NoSpace full) {
+      if (disk.refused(full)) {
+        tellRoom();
+      }
+      return now.monotonicNanos() + TRY_AGAIN_NANOS;
+    }
+    group.clear();
+    if (synced) {
+      metrics.syncs().increment();
+      metrics.syncTimes().add(clock.now().monotonicNanos() - begunNanos, 1);
+    }
+    metrics.logBytesWritten().add(bytes);
+    if (repaired > 0) {
+      metrics.entriesRepaired().add(repaired);
+      apply.onRepaired();
+    }
+    sender.flush();
+    look(bytes, now);
+    if (queue.isEmpty()) {
+      loop.reportHere(new Event.Persisted(token));
+    } else {
+      loop.report(new Event.Persisted(token)); // the disk must not wait for what comes of it
+    }
+    return queue.isEmpty() ? disk.nextLookNanos() : now.monotonicNanos();
+  }
+
+  private void look(long written, Now now) {
+    if (disk.written(written, now)) {
+      tellRoom();
+    }
+  }
+
+  private void tellRoom() {
+    loop.report(new Event.Room(disk.isEnough()));
+    apply.wake(); // a snapshot may make room
+  }
+
+  /** Takes what waits, up to a group's worth. */
+  private void takeGroup() {
+    bytes = 0;
+    repaired = 0;
+    synced = false;
+    for (Request next = queue.poll(); next != null; next = queue.poll()) {
+      group.add(next.write);
+      sender.gather(next.releases);
+      token = next.write.token();
+      synced |= !next.write.isNote();
+      for (Entry entry : next.write.append()) {
+        bytes += entry.sizeBytes();
+      }
+      for (Entry entry : next.write.repair()) {
+        bytes += entry.sizeBytes();
+        repaired++;
+      }
+      if (bytes >= GROUP_BYTES_MAX) {
+        break;
+      }
+    }
+  }
+}

@@ -1,0 +1,123 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.storage;
+
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.snapshot.SnapshotLoan;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends snapshots to clients, who keep them elsewhere as backups. Any thread may ask; the one that
+ * reads for replicas that lag answers, since disks are slow.
+ */
+public final class SnapshotServer {
+  private static final int WAITING_MAX = 256;
+
+  private record Asked(SnapshotLoan.Query query, ReplySink sink, long tag) {}
+
+  private final SnapshotStore snapshots;
+  private final SnapshotLeases leases;
+  private final HaltSwitch halt;
+  private final ArrayDeque<Asked> waiting = new ArrayDeque<>(); // guarded by this
+  private volatile ActorHost.@Nullable Handle reader;
+
+  public SnapshotServer(SnapshotStore snapshots, SnapshotLeases leases, HaltSwitch halt) {
+    this.snapshots = snapshots;
+    this.leases = leases;
+    this.halt = halt;
+  }
+
+  /** Names who gives the turns; returned as it is. */
+  public ActorHost.Handle begin(ActorHost.Handle handle) {
+    reader = handle;
+    return handle;
+  }
+
+  /** Takes a question; answered later. */
+  public void ask(SnapshotLoan.Query query, ReplySink sink, long tag) {
+    boolean taken;
+    synchronized (this) {
+      taken = !halt.halted() && waiting.size() < WAITING_MAX;
+      if (taken) {
+        waiting.add(new Asked(query, sink, tag));
+      }
+    }
+    ActorHost.Handle own = reader;
+    if (!taken) {
+      refuse(
+          new Asked(query, sink, tag),
+          halt.halted()
+              ? Refusal.of(RefusalCode.HALTED, halt.sentence())
+              : Refusal.of(RefusalCode.OVERLOADED, "too many fetch snapshots from this replica"));
+    } else if (own != null) {
+      own.wake();
+    }
+  }
+
+  private synchronized @Nullable Asked next() {
+    return waiting.poll();
+  }
+
+  /** Answers one question; returns whether others wait. */
+  boolean turn(Now now) {
+    Asked asked = next();
+    if (asked == null) {
+      return false;
+    }
+    try {
+      byte[] answer = answer(asked.query, now);
+      if (answer.length == 0) {
+        refuse(asked, Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer here"));
+      } else {
+        asked.sink.done(asked.tag, 0, 0, answer);
+        asked.sink.flush();
+      }
+    } catch (StorageFault e) { // the replica can do without this snapshot, and has left it out
+      refuse(asked, Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
+    }
+    synchronized (this) {
+      return !waiting.isEmpty();
+    }
+  }
+
+  private byte[] answer(SnapshotLoan.Query query, Now now) {
+    List<SnapshotRef> complete = snapshots.list();
+    SnapshotRef wanted = null;
+    for (SnapshotRef snapshot : complete) {
+      if (query.id().isEmpty() || query.id().equals(snapshot.id())) {
+        wanted = snapshot;
+      }
+    }
+    if (wanted == null) {
+      return new byte[0];
+    }
+    leases.lending(query.borrower(), wanted, now);
+    if (query.id().isEmpty()) {
+      return new SnapshotLoan(wanted.id(), wanted.sizeBytes(), wanted.sha256()).encode();
+    }
+    int most = Math.clamp(query.bytesMax(), 0, SnapshotLoan.PIECE_BYTES_MAX);
+    return snapshots.readChunk(wanted, query.offset(), most);
+  }
+
+  private static void refuse(Asked asked, Refusal why) {
+    asked.sink.refused(asked.tag, why);
+    asked.sink.flush();
+  }
+
+  /** Answers whoever waits; once the replica is halted. */
+  public void refuseEverything() {
+    for (Asked asked = next(); asked != null; asked = next()) {
+      refuse(asked, Refusal.of(RefusalCode.HALTED, halt.sentence()));
+    }
+  }
+}

@@ -1,0 +1,140 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.Entry;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.verify.Digest;
+import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.TestRun;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the verifier of a single voter that leads epoch 2. */
+final class ResultVerifierTest {
+  private static final NodeId SELF = NodeId.of("n1");
+  private static final RoleChange LEADER = new RoleChange(Role.LEADER, 2, SELF, "elected");
+  private static final long SECOND = 1_000_000_000;
+
+  private final Applier applier = new ScriptedMachine().newApplier();
+  private final TestRun log = new TestRun();
+  private final MemoryFile file = new MemoryFile();
+  private Runnable duringTurn = () -> {};
+  private int wakeUps;
+
+  private ResultVerifier newVerifier() {
+    return new ResultVerifier(
+        new ResultVerifier.Setup(
+            SELF,
+            true,
+            false,
+            new ResultFile(file),
+            () -> {
+              duringTurn.run();
+              return Configuration.ofVoters(List.of(SELF));
+            },
+            (peer, message) -> {}),
+        1,
+        applier.history(),
+        () -> LEADER,
+        new HaltSwitch(new SilentObserver(), (role, why) -> {}),
+        () -> wakeUps++);
+  }
+
+  @Test
+  void wakesACallerThatAsksWhileTheVerdictIsBeingReached() {
+    ResultVerifier verifier = newVerifier();
+    applier.apply(log.apply(0), null);
+    verifier.turn(new Now(0, 0));
+    duringTurn = () -> assertThat(verifier.allows(1)).isFalse();
+    verifier.turn(new Now(SECOND, 0));
+    duringTurn = () -> {};
+
+    verifier.turn(new Now(SECOND, 0));
+
+    assertThat(wakeUps).isEqualTo(1);
+    assertThat(verifier.allows(1)).isTrue();
+  }
+
+  @Test
+  void theRecordOfAReplacedLogDoesNotBlockALeader() {
+    TestRun replaced = new TestRun();
+    for (int i = 0; i < 5; i++) {
+      replaced.history.append(replaced.next(2, 1), new int[] {i}, Digest.NONE);
+    }
+    file.replace(replaced.record().encode());
+    ResultVerifier verifier = newVerifier();
+    ApplyWatchdog watchdog = new ApplyWatchdog(applier, new ApplyQueue(), Duration.ofSeconds(1));
+    ApplyGuard guard =
+        new ApplyGuard(applier, verifier, watchdog, () -> LEADER, new ConsensusMetrics());
+    Entry inherited = log.apply(0);
+    assertThat(guard.admits(inherited)).isTrue();
+    applier.apply(inherited, null);
+    guard.applied(inherited);
+    Entry own = log.next(2, 1);
+
+    assertThat(guard.admits(own)).isFalse();
+    verifier.turn(new Now(0, 0));
+
+    assertThat(guard.admits(own)).isTrue();
+    assertThat(guard.suspension()).isNull();
+  }
+
+  @Test
+  void savesConfirmedResultsAndThenNeedsNoTurn() {
+    ResultVerifier verifier = newVerifier();
+    applier.apply(log.apply(0, 0), null);
+
+    long due = verifier.turn(new Now(0, 0));
+
+    assertThat(verifier.turn(new Now(due, 0))).isEqualTo(Long.MAX_VALUE);
+    assertThat(new ResultFile(file).load())
+        .isEqualTo(ResultRecord.of(applier.history(), applier.history().last(), 1));
+  }
+
+  private static final class MemoryFile implements SmallFile {
+    private byte @Nullable [] content;
+
+    @Override
+    public byte @Nullable [] read() {
+      return content;
+    }
+
+    @Override
+    public void replace(byte[] bytes) {
+      content = bytes;
+    }
+  }
+
+  private static final class SilentObserver implements Observer {
+    @Override
+    public void onRole(RoleChange change) {}
+
+    @Override
+    public void onCommit(long slot) {}
+
+    @Override
+    public void onApplied(Entry entry) {}
+
+    @Override
+    public void onTrace(Trace trace) {}
+
+    @Override
+    public void onHalt(String reason) {}
+  }
+}

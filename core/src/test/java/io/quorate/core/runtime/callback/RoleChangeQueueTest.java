@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.api.RoleChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class RoleChangeQueueTest {
+  private static final int CHANGES = 1000;
+
+  @Test
+  void slowListenersMissTheOldestChangesAndNeverTheLast() throws InterruptedException {
+    CountDownLatch first = new CountDownLatch(1);
+    CountDownLatch go = new CountDownLatch(1);
+    CountDownLatch last = new CountDownLatch(1);
+    List<Long> told = new ArrayList<>();
+    RoleChangeQueue feed =
+        new RoleChangeQueue(change -> {
+          first.countDown();
+          awaitUninterruptibly(go);
+          told.add(change.epoch());
+          if (change.epoch() == CHANGES) {
+            last.countDown();
+          }
+        });
+    feed.offer(change(1));
+    first.await();
+    for (int epoch = 2; epoch <= CHANGES; epoch++) {
+      feed.offer(change(epoch));
+    }
+    go.countDown();
+    last.await();
+    assertThat(told).isSorted().hasSizeLessThan(100).startsWith(1L).endsWith((long) CHANGES);
+  }
+
+  private static RoleChange change(long epoch) {
+    return new RoleChange(Role.FOLLOWER, epoch, Optional.empty(), "test");
+  }
+
+  private static void awaitUninterruptibly(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

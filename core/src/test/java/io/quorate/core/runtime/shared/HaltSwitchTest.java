@@ -1,0 +1,68 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.runtime.Observer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class HaltSwitchTest {
+  private final List<String> told = new ArrayList<>();
+  private final List<String> ended = new ArrayList<>();
+  private final HaltSwitch halt =
+      new HaltSwitch(new Listening(), (role, why) -> ended.add(role + ": " + why));
+
+  @Test
+  void whatStandsAsideIsToldApartFromAFault() {
+    halt.standAside("the folder is older than the replica");
+
+    assertThat(halt.halted()).isTrue();
+    assertThat(halt.aside()).isTrue();
+    assertThat(halt.sentence())
+        .isEqualTo("the replica takes no part in its group: the folder is older than the replica");
+    assertThat(told).containsExactly("aside: the folder is older than the replica");
+    assertThat(ended).containsExactly("RECOVERING: the folder is older than the replica");
+  }
+
+  @Test
+  void theFirstReasonStays() {
+    halt.halt("the disk failed");
+    halt.standAside("too late");
+    halt.close();
+
+    assertThat(halt.aside()).isFalse();
+    assertThat(halt.sentence()).isEqualTo("the replica halted: the disk failed");
+    assertThat(told).containsExactly("halt: the disk failed");
+    assertThat(ended).containsExactly("HALTED: the disk failed");
+  }
+
+  private final class Listening implements Observer {
+    @Override
+    public void onRole(RoleChange change) {}
+
+    @Override
+    public void onCommit(long slot) {}
+
+    @Override
+    public void onApplied(Entry entry) {}
+
+    @Override
+    public void onTrace(Trace trace) {}
+
+    @Override
+    public void onHalt(String reason) {
+      told.add("halt: " + reason);
+    }
+
+    @Override
+    public void onStandAside(String reason) {
+      told.add("aside: " + reason);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.batch.Admission;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.session.IdentityRows;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+final class IdentityTrackerTest {
+
+  /** A leader of an earlier release lets a client close the session that holds the id. */
+  @Test
+  void proposesTheSameIdAgainAfterItsRowWasClosed() {
+    GroupIdentity id = GroupIdentity.of(100);
+    Batcher batcher = new Batcher(1 << 10, 10);
+    IdentityTracker tracker =
+        new IdentityTracker(
+            Membership.unknown(NodeId.of("n1"), 200), batcher, new Admission(1 << 10));
+    tracker.applied(new IdentityRows(id, List.of(id), List.of(1L)));
+
+    tracker.applied(IdentityRows.NONE);
+    tracker.proposeIfMissing();
+
+    Entry entry = Objects.requireNonNull(batcher.cut()).seal(1, 1, 1, 0, ChainHash.ROOT);
+    assertThat(entry.body()).containsSequence(IdentityRows.proposal(id));
+  }
+}
