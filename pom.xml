@@ -525,9 +525,6 @@
                 <compilerArgs>
                   <arg>${werror}</arg>
                   <arg>-Xlint:${lint}</arg>
-                  <!-- Else the JVM makes classes for each "a" + b when it first runs, which for many
-                       is while the group has no leader. -->
-                  <arg>-XDstringConcat=inline</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
@@ -881,7 +878,6 @@
                   <id>default-compile</id>
                   <configuration>
                     <compilerArgs combine.self="override">
-                      <arg>-XDstringConcat=inline</arg>
                       <arg>-Xlint:none</arg>
                       <arg>-J-XX:TieredStopAtLevel=1</arg>
                       <arg>-J-XX:+UseSerialGC</arg>

@@ -32,18 +32,6 @@ public record NodeId(String value) implements Comparable<NodeId> {
     return value.compareTo(other.value);
   }
 
-  // By hand: what the JVM makes for a record is put together when names first differ in a new way,
-  // which is when the leader changes.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof NodeId id && value.equals(id.value);
-  }
-
-  @Override
-  public int hashCode() {
-    return value.hashCode();
-  }
-
   @Override
   public String toString() {
     return value;

@@ -11,12 +11,6 @@ import java.util.concurrent.ThreadLocalRandom;
  * several threads.
  */
 public final class Backoff {
-  /**
-   * Whoever is lost may have been the leader. For about so long the event loops then carry an
-   * election and its first answers, which should not wait while they shut one channel and build the
-   * next to a process that is dead: each takes milliseconds of code that has hardly ever run.
-   */
-  public static final long ELECTION_NANOS = 60_000_000;
 
   /** A connection that lasted this long was a good one; the next failure starts anew. */
   private static final long STEADY_NANOS = 1_000_000_000L;

@@ -139,7 +139,6 @@ final class CallTable {
     }
   }
 
-  // No lambdas here: their classes would be made when a leader has died, and callers wait.
   private static void tell(ReplySink sink, long tag, Refusal refusal) {
     try {
       sink.refused(tag, refusal);

@@ -15,7 +15,6 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.grpc.Backoff;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
@@ -31,13 +30,11 @@ import io.quorate.grpc.codec.RefusalTable;
 import io.quorate.grpc.codec.Reports;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
-import io.quorate.grpc.rehearsal.BreakRehearsal;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,10 +61,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final int attempt;
   private final Duration patience;
   private final CallWire wire = new CallWire();
-  private final Runnable shut = wire::ended;
   private final RecordPump pump;
   private final CallTable table;
-  private final LongConsumer refuseUnsent;
   private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
   private volatile @Nullable ScheduledFuture<?> timeout;
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -92,7 +87,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     ClientConfig.Limits limits = config.limits();
     pump = new RecordPump(wire, limits.frameBytes(), limits.queueBytesMax());
     table = new CallTable(limits.callsMax());
-    refuseUnsent = number -> table.refuse(number, over); // linked now, not during an election
   }
 
   void start() {
@@ -240,8 +234,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   private void refuseAll(String why, RefusalCode ofUnsent) {
-    over = Refusal.of(ofUnsent, why + " before the call was sent");
-    pump.ended(refuseUnsent);
+    Refusal unsent = Refusal.of(ofUnsent, why + " before the call was sent");
+    over = unsent;
+    pump.ended(number -> table.refuse(number, unsent));
     String text = why + " before the answer came";
     table.refuseAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
@@ -308,7 +303,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     welcome.complete(new Welcome(group, node, members, hello.getCommandBytesMax()));
     pump.open(EventLoops.shared().current());
     wire.request();
-    BreakRehearsal.plan();
   }
 
   private @Nullable ConnectionProblem check(ServerHello hello) {
@@ -341,6 +335,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     ConnectionProblem problem = mismatch;
     try {
       cancelTimeout();
+      wire.ended();
       if (problem == null && !welcomed) {
         problem = problem(status, trailers);
       }
@@ -353,11 +348,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             RefusalCode.NOT_READY);
       }
     } finally { // nobody else would connect again
-      if (welcomed && !closing) {
-        var unused = EventLoops.shared().schedule(shut, Backoff.ELECTION_NANOS);
-      } else {
-        shut.run();
-      }
       owner.onEnd(this, problem, welcomed ? System.nanoTime() - welcomedNanos : 0);
     }
   }

@@ -44,11 +44,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private final ClientConfig config;
   private final Endpoint endpoint;
   private final Backoff backoff;
-  private final Runnable redial = this::redial;
   private volatile @Nullable ClientStream stream;
   private volatile @Nullable ConnectionProblem problem;
-  private volatile boolean wanted;
-  private long lostNanos; // guarded by this
   private volatile boolean dialled;
   private volatile boolean closed;
   private int attempts; // guarded by this
@@ -165,18 +162,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private void retryAfter(long lastedNanos) {
-    wanted = lastedNanos == 0;
-    lostNanos = System.nanoTime();
-    retry = EventLoops.shared().schedule(redial, backoff.afterNanos(lastedNanos));
-  }
-
-  /** A lost connection that no call has asked for can wait until an election is over. */
-  private synchronized void redial() {
-    if (closed || wanted || System.nanoTime() - lostNanos >= Backoff.ELECTION_NANOS) {
-      dial();
-    } else {
-      retry = EventLoops.shared().schedule(redial, config.limits().backoffMin().toNanos());
-    }
+    retry = EventLoops.shared().schedule(this::dial, backoff.afterNanos(lastedNanos));
   }
 
   @Override
@@ -293,7 +279,6 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     if (closed) {
       return Refusal.of(RefusalCode.CLOSED, "the client is closed");
     }
-    wanted = true;
     ConnectionProblem why = problem;
     return Refusal.of(RefusalCode.NOT_READY, why == null ? lost() : why.text());
   }

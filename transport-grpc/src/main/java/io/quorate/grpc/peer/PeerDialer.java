@@ -176,7 +176,7 @@ final class PeerDialer {
   }
 
   /** One channel with one stream. Its callbacks come from one event loop, one at a time. */
-  private final class Attempt extends ClientCall.Listener<PeerFrame> implements Runnable {
+  private final class Attempt extends ClientCall.Listener<PeerFrame> {
     private final int number;
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;
@@ -292,15 +292,14 @@ final class PeerDialer {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      boolean lost = false;
       try {
         cancelTimeout();
         ended = true;
         stream.ended();
-        lost = link.ended(stream);
-        if (lost) {
+        if (link.ended(stream)) {
           inbox.parted(peer);
         }
+        channel.shutdownNow();
         if (failure == null && !established) {
           failure = problem(status);
         }
@@ -308,20 +307,6 @@ final class PeerDialer {
           link.failed(failure);
         }
       } finally { // nobody else would dial again
-        if (lost) {
-          timeout = EventLoops.shared().schedule(this, Backoff.ELECTION_NANOS);
-        } else {
-          run();
-        }
-      }
-    }
-
-    /** Clears away what has ended, and plans the next attempt. */
-    @Override
-    public void run() {
-      try {
-        channel.shutdownNow();
-      } finally {
         long lastedNanos = established ? System.nanoTime() - establishedNanos : 0;
         onEnd(number, failure != null && failure.lasting(), lastedNanos);
       }

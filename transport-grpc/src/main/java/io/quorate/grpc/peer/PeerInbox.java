@@ -77,15 +77,7 @@ final class PeerInbox {
     if (known != null) {
       known.lost(from);
       known.flush();
-      Thread.ofVirtual().name("quorate-grpc-part").start(new Parting(known, from));
-    }
-  }
-
-  /** No lambda, whose class would be made while votes wait for this event loop. */
-  private record Parting(Listener listener, NodeId from) implements Runnable {
-    @Override
-    public void run() {
-      listener.parted(from);
+      Thread.ofVirtual().name("quorate-grpc-part").start(() -> known.parted(from));
     }
   }
 

@@ -7,7 +7,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.rehearsal.BreakRehearsal;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +82,6 @@ final class PeerLink {
       stream.close(Status.UNAVAILABLE.withDescription("closing"));
     }
     log.info("connected to {}", peer);
-    BreakRehearsal.plan();
   }
 
   /**

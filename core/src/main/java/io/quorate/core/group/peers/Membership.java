@@ -333,13 +333,8 @@ public final class Membership {
 
   /** The connection to another replica ended: what it had acknowledged is worth to be kept. */
   public synchronized void parted(NodeId from) {
-    Met kept = record.met().get(from);
     Met known = met(from);
-    // Not by equals: the JVM would link that while the group has no leader.
-    if (file != null
-        && kept != null
-        && known != null
-        && known.acknowledgedSlot() > kept.acknowledgedSlot()) {
+    if (file != null && known != null && !known.equals(record.met().get(from))) {
       keep(record.with(from, known));
     }
   }
