@@ -28,7 +28,6 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.Observer;
-import io.quorate.core.runtime.Rehearsal;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
@@ -227,9 +226,6 @@ public final class QuorateNode implements AutoCloseable {
         watch.begin(replica, LentLog.of(log));
       }
       compareMembers(members);
-      if (addresses.size() > 1) {
-        Rehearsal.begin(backend);
-      }
     } catch (StorageFault e) {
       throw new StartException(
           "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
