@@ -44,7 +44,7 @@ public interface ApplyContext {
 
   /** As {@link #timeNanos()}. */
   default Instant time() {
-    return Times.instant(timeNanos());
+    return Instant.ofEpochSecond(0, timeNanos());
   }
 
   /**

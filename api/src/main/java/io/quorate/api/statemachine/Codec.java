@@ -41,7 +41,7 @@ public interface Codec<T> {
    * @throws IllegalArgumentException if a component has another type; the message names it
    */
   static <T> Codec<T> of(Class<T> type) {
-    return FormatCodec.of(type, false);
+    return CborCodec.of(type, false);
   }
 
   /**
@@ -49,7 +49,7 @@ public interface Codec<T> {
    * events, which replicas may already send to clients of an older version.
    */
   static <T> Codec<T> lenient(Class<T> type) {
-    return FormatCodec.of(type, true);
+    return CborCodec.of(type, true);
   }
 
   /**

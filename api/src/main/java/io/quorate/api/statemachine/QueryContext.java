@@ -26,6 +26,6 @@ public interface QueryContext {
 
   /** As {@link #timeNanos()}. */
   default Instant time() {
-    return Times.instant(timeNanos());
+    return Instant.ofEpochSecond(0, timeNanos());
   }
 }

@@ -2,6 +2,8 @@
 
 package io.quorate.api.statemachine;
 
+import io.quorate.api.cbor.TypeUse;
+
 /** What a class of state machines has in one place of {@code TypedStateMachine<C, R, Q>}. */
 final class TypeArgument extends ClassValue<Codec<?>> {
   static final TypeArgument COMMANDS = new TypeArgument(0, "commands", false);
@@ -61,7 +63,7 @@ final class TypeArgument extends ClassValue<Codec<?>> {
       if (use == null || use.arguments().isEmpty()) {
         throw new IllegalArgumentException("it names no types");
       }
-      return new FormatCodec<>(use.arguments().get(place), lenient);
+      return new CborCodec<>(use.arguments().get(place), lenient);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           machine.getName()

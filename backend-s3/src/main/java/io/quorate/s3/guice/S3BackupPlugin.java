@@ -8,6 +8,7 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketAccess;
 import io.quorate.s3.backup.BucketBackups;
+import io.quorate.s3.storage.StorePlace;
 
 /** Backups at {@code s3://bucket/prefix}, whatever the backend of their groups. */
 public final class S3BackupPlugin implements BackupPlugin {

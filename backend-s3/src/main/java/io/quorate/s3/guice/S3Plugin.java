@@ -14,6 +14,7 @@ import io.quorate.s3.S3Config.Reads;
 import io.quorate.s3.S3Config.Requests;
 import io.quorate.s3.S3Config.Snapshots;
 import io.quorate.s3.S3Config.Timing;
+import io.quorate.s3.storage.StorePlace;
 import java.time.Duration;
 import java.util.function.Supplier;
 

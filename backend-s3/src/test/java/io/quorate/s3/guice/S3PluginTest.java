@@ -25,6 +25,7 @@ import io.quorate.s3.S3Config.Requests;
 import io.quorate.s3.S3Config.Snapshots;
 import io.quorate.s3.S3Config.Timing;
 import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.storage.StorePlace;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

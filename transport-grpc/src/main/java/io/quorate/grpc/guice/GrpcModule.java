@@ -5,6 +5,8 @@ package io.quorate.grpc.guice;
 import com.google.inject.AbstractModule;
 import com.google.inject.Provides;
 import com.google.inject.Singleton;
+import io.quorate.grpc.network.GrpcNetwork;
+import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.plugin.Network;
 
 /** Binds the network. */

@@ -7,6 +7,7 @@ import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.Token;
 import io.quorate.grpc.access.AccessRules;
+import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.access.Right;
+import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.TlsSettings;
 import java.nio.file.Path;

@@ -19,6 +19,8 @@ import io.quorate.grpc.Await;
 import io.quorate.grpc.EchoDoor;
 import io.quorate.grpc.FreePorts;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.network.GrpcNetwork;
+import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;

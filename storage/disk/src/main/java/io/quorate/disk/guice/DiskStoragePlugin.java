@@ -5,6 +5,7 @@ package io.quorate.disk.guice;
 import com.google.inject.Module;
 import io.quorate.disk.LogKind;
 import io.quorate.disk.LogOptions;
+import io.quorate.disk.engine.DiskStorageEngine;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.plugin.StorageEngine;

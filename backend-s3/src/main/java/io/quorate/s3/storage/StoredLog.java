@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.s3.guice;
+package io.quorate.s3.storage;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The log in the configured store; opened without the probe, which would write. */
-final class StoredLog implements SharedLog {
+public final class StoredLog implements SharedLog {
   /** Leads a restored group whose members are not known, until one of them takes over. */
   private static final NodeId NOBODY = NodeId.of("nobody");
 
@@ -37,7 +37,7 @@ final class StoredLog implements SharedLog {
    * @param partBytes of a snapshot in one object
    * @param storage opens the store for a group that is to be founded
    */
-  StoredLog(StorePlace place, String prefix, int partBytes, ObjectStorage storage) {
+  public StoredLog(StorePlace place, String prefix, int partBytes, ObjectStorage storage) {
     this.place = place;
     this.prefix = prefix;
     this.partBytes = partBytes;

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.s3.guice;
+package io.quorate.s3.storage;
 
 import io.quorate.node.config.ConfigSection;
 import io.quorate.s3.aws.BucketAccess;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Where the objects of a group are. */
-sealed interface StorePlace {
+public sealed interface StorePlace {
 
   /** In a folder of this machine. */
   record Folder(Path path) implements StorePlace {}

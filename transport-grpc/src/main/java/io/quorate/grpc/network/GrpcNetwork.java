@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.guice;
+package io.quorate.grpc.network;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The network as nodes and clients ask for it, made of this module's parts. */
-final class GrpcNetwork implements Network {
+public final class GrpcNetwork implements Network {
   private static final Logger log = LoggerFactory.getLogger(GrpcNetwork.class);
 
   /** What in-flight calls of clients get to be answered when a node stops. */
@@ -51,7 +51,7 @@ final class GrpcNetwork implements Network {
 
   private final GrpcSettings settings;
 
-  GrpcNetwork(GrpcSettings settings) {
+  public GrpcNetwork(GrpcSettings settings) {
     this.settings = settings;
   }
 

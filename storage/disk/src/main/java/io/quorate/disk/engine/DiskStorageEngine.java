@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.disk.guice;
+package io.quorate.disk.engine;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Opens data directories for nodes. */
-final class DiskStorageEngine implements StorageEngine {
+public final class DiskStorageEngine implements StorageEngine {
   private final LogOptions options;
 
-  DiskStorageEngine(LogOptions options) {
+  public DiskStorageEngine(LogOptions options) {
     this.options = options;
   }
 

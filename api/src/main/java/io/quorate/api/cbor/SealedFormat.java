@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.api.statemachine;
+package io.quorate.api.cbor;
 
 import java.util.HashMap;
 import java.util.Map;

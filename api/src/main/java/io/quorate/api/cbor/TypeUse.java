@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.api.statemachine;
+package io.quorate.api.cbor;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param type without its arguments
  * @param arguments none if it has no variables, or was used as if it had none
  */
-record TypeUse(Class<?> type, List<TypeUse> arguments) {
+public record TypeUse(Class<?> type, List<TypeUse> arguments) {
   private static final TypeUse ANYTHING = of(Object.class);
 
-  static TypeUse of(Class<?> type) {
+  public static TypeUse of(Class<?> type) {
     return new TypeUse(type, List.of());
   }
 
@@ -53,7 +53,7 @@ record TypeUse(Class<?> type, List<TypeUse> arguments) {
   }
 
   /** How this type uses one that it extends or implements; null if it does neither. */
-  @Nullable TypeUse as(Class<?> supertype) {
+  public @Nullable TypeUse as(Class<?> supertype) {
     if (type.equals(supertype)) {
       return this;
     }

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.guice;
+package io.quorate.grpc.network;
 
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.Token;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param token by which clients and this replica are known to others; null: none
  * @param access who may do what, as it is whenever that is asked; null: whoever comes may do all
  */
-record GrpcSettings(
+public record GrpcSettings(
     long peerQueueBytesMax,
     int messageBytesMax,
     Duration reconnectMin,

@@ -1,22 +1,22 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.api.statemachine;
+package io.quorate.api.cbor;
 
-import static io.quorate.api.statemachine.CborWriter.BYTES;
-import static io.quorate.api.statemachine.CborWriter.DEPTH_MAX;
-import static io.quorate.api.statemachine.CborWriter.DOUBLE;
-import static io.quorate.api.statemachine.CborWriter.FALSE;
-import static io.quorate.api.statemachine.CborWriter.FLOAT;
-import static io.quorate.api.statemachine.CborWriter.HALF;
-import static io.quorate.api.statemachine.CborWriter.LIST;
-import static io.quorate.api.statemachine.CborWriter.MAP;
-import static io.quorate.api.statemachine.CborWriter.NEGATIVE;
-import static io.quorate.api.statemachine.CborWriter.NULL;
-import static io.quorate.api.statemachine.CborWriter.SIMPLE;
-import static io.quorate.api.statemachine.CborWriter.TAG;
-import static io.quorate.api.statemachine.CborWriter.TEXT;
-import static io.quorate.api.statemachine.CborWriter.TRUE;
-import static io.quorate.api.statemachine.CborWriter.UNSIGNED;
+import static io.quorate.api.cbor.CborWriter.BYTES;
+import static io.quorate.api.cbor.CborWriter.DEPTH_MAX;
+import static io.quorate.api.cbor.CborWriter.DOUBLE;
+import static io.quorate.api.cbor.CborWriter.FALSE;
+import static io.quorate.api.cbor.CborWriter.FLOAT;
+import static io.quorate.api.cbor.CborWriter.HALF;
+import static io.quorate.api.cbor.CborWriter.LIST;
+import static io.quorate.api.cbor.CborWriter.MAP;
+import static io.quorate.api.cbor.CborWriter.NEGATIVE;
+import static io.quorate.api.cbor.CborWriter.NULL;
+import static io.quorate.api.cbor.CborWriter.SIMPLE;
+import static io.quorate.api.cbor.CborWriter.TAG;
+import static io.quorate.api.cbor.CborWriter.TEXT;
+import static io.quorate.api.cbor.CborWriter.TRUE;
+import static io.quorate.api.cbor.CborWriter.UNSIGNED;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

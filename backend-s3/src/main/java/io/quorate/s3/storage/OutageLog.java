@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.s3.guice;
+package io.quorate.s3.storage;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;

@@ -1,0 +1,31 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.api.statemachine;
+
+import io.quorate.api.cbor.CborMapper;
+import io.quorate.api.cbor.TypeUse;
+
+/** The default codec of a type. */
+final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
+  private static final ClassValue<Codec<?>> STRICT = cache(false);
+  private static final ClassValue<Codec<?>> LENIENT = cache(true);
+
+  CborCodec(TypeUse type, boolean lenient) {
+    super(type, lenient);
+  }
+
+  /** Returns a cached codec, because callers may ask for one with every value. */
+  @SuppressWarnings("unchecked") // The cache is keyed by the class.
+  static <T> Codec<T> of(Class<T> type, boolean lenient) {
+    return (Codec<T>) (lenient ? LENIENT : STRICT).get(type);
+  }
+
+  private static ClassValue<Codec<?>> cache(boolean lenient) {
+    return new ClassValue<>() {
+      @Override
+      protected Codec<?> computeValue(Class<?> type) {
+        return new CborCodec<>(TypeUse.of(type), lenient);
+      }
+    };
+  }
+}
