@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What users of Quorate compile against: the replicated log, sessions, receipts and read modes.
+ * API: What users of Quorate compile against: the replicated log, sessions, receipts and read
+ * modes.
  *
  * <p>Starting points: {@link io.quorate.api.ReplicatedLog} for callers, {@link
  * io.quorate.api.statemachine.StateMachine} for authors of a replicated service, {@link

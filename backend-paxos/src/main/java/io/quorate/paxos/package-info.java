@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The Multi-Paxos backend; see {@code docs/protocol/paxos.md}.
+ * API: The Multi-Paxos backend; see {@code docs/protocol/paxos.md}.
  *
  * <p>Paxos decides slots one by one, in any order. The log that all protocols here share is dense,
  * and each entry names by hash all that stands before it. Both hold, by three decisions:

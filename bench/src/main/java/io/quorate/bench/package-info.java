@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** JMH benchmarks. */
+/** Internal: JMH benchmarks. */
 @NullMarked
 package io.quorate.bench;
 

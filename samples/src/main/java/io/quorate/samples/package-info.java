@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Runnable examples that are also smoke tests. */
+/** Internal: Runnable examples that are also smoke tests. */
 @NullMarked
 package io.quorate.samples;
 

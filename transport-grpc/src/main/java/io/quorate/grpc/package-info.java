@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Peers and remote clients over gRPC: what both sides share, and nothing else.
+ * Internal: Peers and remote clients over gRPC: what both sides share, and nothing else.
  *
  * <p>Starting points: {@link io.quorate.grpc.peer.GrpcTransport} carries messages between replicas,
  * {@link io.quorate.grpc.server.GrpcServer} is the one port of a node, {@link

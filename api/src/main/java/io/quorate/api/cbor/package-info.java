@@ -1,6 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Maps records to CBOR and back, for the default codecs. Start with {@link CborMapper}. */
+/**
+ * Internal: Maps records to CBOR and back, for the default codecs. Start with {@link CborMapper}.
+ */
 @NullMarked
 package io.quorate.api.cbor;
 

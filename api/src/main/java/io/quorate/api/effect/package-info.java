@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What a state machine wants done in the world outside: intents that are committed with the command
- * that has them, and handlers that carry them out on the leader.
+ * API: What a state machine wants done in the world outside: intents that are committed with the
+ * command that has them, and handlers that carry them out on the leader.
  *
  * <p>An effect is executed at least once, always with the same key. It takes effect exactly once
  * only if the receiver deduplicates by that key. The fencing number lets a receiver reject a

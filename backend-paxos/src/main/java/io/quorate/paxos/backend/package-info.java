@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Paxos as the runtime sees it.
+ * Internal: Paxos as the runtime sees it.
  *
  * <p>Starting point: {@link io.quorate.paxos.backend.PaxosBackend}.
  */

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What Paxos replicas say to each other.
+ * Internal: What Paxos replicas say to each other.
  *
  * <p>Starting point: {@link io.quorate.paxos.message.PaxosMessage}.
  */

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The protocol: pure, one class for each role of the paper.
+ * Internal: The protocol: pure, one class for each role of the paper.
  *
  * <p>Starting point: {@link io.quorate.paxos.protocol.PaxosReplica}, which hands each message to
  * the {@code Proposer} (phase 1), the {@code Leader} (phase 2), the {@code Acceptor} or the {@code

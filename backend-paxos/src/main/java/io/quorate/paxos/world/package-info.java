@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Paxos as the simulator runs it, for its tests and for {@code ./quorate sim} alike: a
+ * Internal: Paxos as the simulator runs it, for its tests and for {@code ./quorate sim} alike: a
  * configuration for each seed, and the rules that only those check who know its messages.
  *
  * <p>Needs {@code quorate-testkit}, which users of the backend do not get: nothing outside of this

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What Raft replicas say to each other.
+ * Internal: What Raft replicas say to each other.
  *
  * <p>Starting point: {@link io.quorate.raft.message.RaftMessage}.
  */

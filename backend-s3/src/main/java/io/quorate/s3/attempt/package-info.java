@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What the object stores share: one answer for each request, in time, whatever happens.
+ * Internal: What the object stores share: one answer for each request, in time, whatever happens.
  *
  * <p>Starting point: {@link io.quorate.s3.attempt.Attempts}.
  */

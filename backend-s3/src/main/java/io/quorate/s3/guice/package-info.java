@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Makes the S3 backend available under {@code quorate.backend = s3}.
+ * API: Makes the S3 backend available under {@code quorate.backend = s3}.
  *
  * <p>Starting points: {@link io.quorate.s3.guice.S3Plugin}, and {@link
  * io.quorate.s3.guice.S3Module} to select it in a Guice application.

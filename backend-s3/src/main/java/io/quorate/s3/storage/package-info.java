@@ -1,6 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Implements a node's {@code ObjectStorage} and {@code SharedLog} with a bucket or directory. */
+/**
+ * Internal: Implements a node's {@code ObjectStorage} and {@code SharedLog} with a bucket or
+ * directory.
+ */
 @NullMarked
 package io.quorate.s3.storage;
 

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * VSR's messages as bytes.
+ * Internal: VSR's messages as bytes.
  *
  * <p>Starting point: {@link io.quorate.vsr.codec.VsrCodec}.
  */

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * JMH benchmarks. {@link io.quorate.bench.jmh.Benchmarks} runs them, {@link
+ * Internal: JMH benchmarks. {@link io.quorate.bench.jmh.Benchmarks} runs them, {@link
  * io.quorate.bench.jmh.SharedBenchmark} compares the backends, and the other classes measure single
  * components. {@code docs/benchmarks.md} describes the method.
  *

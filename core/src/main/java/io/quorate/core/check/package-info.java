@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Invariants that stay on in production.
+ * Internal: Invariants that stay on in production.
  *
  * <p>Starting point: {@link io.quorate.core.check.Check}.
  */

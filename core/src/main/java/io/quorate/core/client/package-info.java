@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The client library: finds the leader, retries safely, keeps sessions in order.
+ * Internal: The client library: finds the leader, retries safely, keeps sessions in order.
  *
  * <p>Starting point: {@link io.quorate.core.client.LogClient}.
  */

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The values that two replicas exchange in their handshake, as {@code Transport} passes them. The
- * logic is in {@code io.quorate.core.group.peers}.
+ * SPI: The values that two replicas exchange in their handshake, as {@code Transport} passes them.
+ * The logic is in {@code io.quorate.core.group.peers}.
  */
 @NullMarked
 package io.quorate.core.greeting;

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Who is in a group, as its log says, and how that changes. Pure.
+ * SPI: Who is in a group, as its log says, and how that changes. Pure.
  *
  * <p>Starting points: {@link io.quorate.core.group.Configuration}, then {@link
  * io.quorate.core.group.MemberChange}, what operators ask for, and {@link

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What a replica counts.
+ * SPI: What a replica counts.
  *
  * <p>Starting point: {@link io.quorate.core.metrics.ConsensusMetrics}.
  */

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The parts of a replica that Raft, VSR and Paxos share, because no paper prescribes them. They are
- * pure and know no message of any protocol.
+ * Internal: The parts of a replica that Raft, VSR and Paxos share, because no paper prescribes
+ * them. They are pure and know no message of any protocol.
  *
  * <p>Starting point: {@link io.quorate.core.quorum.EntryLog}.
  */

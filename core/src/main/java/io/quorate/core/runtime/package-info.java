@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Runs a replica: the threads around a pure protocol core. This package has the limits, the clock
- * and the thread host; the subpackages are divided by thread.
+ * Internal: Runs a replica: the threads around a pure protocol core. This package has the limits,
+ * the clock and the thread host; the subpackages are divided by thread.
  *
  * <p>Start reading at {@code replica.Replica}, which assembles the parts, and {@code
  * loop.ReplicaLoop}, which runs the protocol.

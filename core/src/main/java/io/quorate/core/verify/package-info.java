@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Detects replicas whose state machines have diverged. Each replica keeps a rolling hash of its
- * results ({@link io.quorate.core.verify.ResultHistory}), and compares it with the other voters
- * ({@link io.quorate.core.verify.MajorityCheck}) and, after a restart, with its previous run
+ * Internal: Detects replicas whose state machines have diverged. Each replica keeps a rolling hash
+ * of its results ({@link io.quorate.core.verify.ResultHistory}), and compares it with the other
+ * voters ({@link io.quorate.core.verify.MajorityCheck}) and, after a restart, with its previous run
  * ({@link io.quorate.core.verify.ReplayCheck}). See {@code docs/adr/0017-result-verification.md}.
  *
  * <p>Starting point: {@link io.quorate.core.verify.MajorityCheck}.

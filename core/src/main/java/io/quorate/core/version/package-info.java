@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Decides when a group may activate a higher version of its state machine. The activation itself is
- * a log entry, see {@link io.quorate.core.session.VersionRows}.
+ * Internal: Decides when a group may activate a higher version of its state machine. The activation
+ * itself is a log entry, see {@link io.quorate.core.session.VersionRows}.
  *
  * <p>Starting point: {@link io.quorate.core.version.PeerVersions}.
  */

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Replicas in the metrics of the program around them.
+ * API: Replicas in the metrics of the program around them.
  *
  * <p>Starting point: {@link io.quorate.micrometer.ReplicaMetrics}.
  */

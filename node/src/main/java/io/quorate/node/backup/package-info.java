@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Backups as bytes: how a replica's snapshot is fetched, how a backup is described and proved, and
- * folders that hold some.
+ * API: Backups as bytes: how a replica's snapshot is fetched, how a backup is described and proved,
+ * and folders that hold some.
  *
  * <p>Starting points: {@link io.quorate.node.backup.BackupManifest}, then {@link
  * io.quorate.node.backup.LentSnapshot}, where they come from, and {@link

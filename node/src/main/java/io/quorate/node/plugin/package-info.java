@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What a backend, a transport and a storage engine provide to be found on the class path.
+ * SPI: What a backend, a transport and a storage engine provide to be found on the class path.
  *
  * <p>Starting points: {@link io.quorate.node.plugin.BackendPlugin}, {@link
  * io.quorate.node.plugin.TransportPlugin} and {@link io.quorate.node.plugin.StoragePlugin}. Each is

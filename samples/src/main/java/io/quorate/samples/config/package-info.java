@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Configuration that services watch: each learns of its changes at once, all of them, in order.
+ * Internal: Configuration that services watch: each learns of its changes at once, all of them, in
+ * order.
  *
  * <p>Starting point: {@link io.quorate.samples.config.ConfigClient}.
  */

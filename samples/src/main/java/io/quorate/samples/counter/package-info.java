@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The smallest replicated service: one number.
+ * Internal: The smallest replicated service: one number.
  *
  * <p>Starting point: {@link io.quorate.samples.counter.Counter}.
  */

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * A shop that is wired with Guice and runs on any backend.
+ * Internal: A shop that is wired with Guice and runs on any backend.
  *
  * <p>Starting point: {@link io.quorate.samples.guice.ShopMain}.
  */

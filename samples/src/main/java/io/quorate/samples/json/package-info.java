@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Records as bytes, for samples that are to be read. */
+/** Internal: Records as bytes, for samples that are to be read. */
 @NullMarked
 package io.quorate.samples.json;
 

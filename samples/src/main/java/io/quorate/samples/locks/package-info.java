@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Locks that are leased for a time, each with a fencing token by which others can tell who had it
- * last.
+ * Internal: Locks that are leased for a time, each with a fencing token by which others can tell
+ * who had it last.
  *
  * <p>Starting points: {@link io.quorate.samples.locks.LockService}, what is replicated; {@link
  * io.quorate.samples.locks.LockClient}, what its users call; {@link

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Whole-product tests. */
+/** Internal: Whole-product tests. */
 @NullMarked
 package io.quorate.it;
 

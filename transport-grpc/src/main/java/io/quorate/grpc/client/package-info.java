@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What runs in a client: a connection to one replica, and the question how a replica is.
+ * Internal: What runs in a client: a connection to one replica, and the question how a replica is.
  *
  * <p>Starting points: {@link io.quorate.grpc.client.GrpcGateway}, {@link
  * io.quorate.grpc.client.GrpcStatusClient}.

@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What travels: frames between replicas, frames between a client and a replica, refusals, reports.
+ * Internal: What travels: frames between replicas, frames between a client and a replica, refusals,
+ * reports.
  *
  * <p>A frame is one gRPC message. Its first byte tells its kind: 1 is the handshake, a protobuf
  * message, first in each direction; 2 is traffic, whose layout is in {@link

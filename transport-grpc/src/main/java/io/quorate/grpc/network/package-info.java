@@ -1,6 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Implements a node's {@code Network} with the gRPC server, peer transport and client. */
+/**
+ * Internal: Implements a node's {@code Network} with the gRPC server, peer transport and client.
+ */
 @NullMarked
 package io.quorate.grpc.network;
 

@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Messages between replicas: one stream for each pair, dialled by the one with the smaller name.
+ * Internal: Messages between replicas: one stream for each pair, dialled by the one with the
+ * smaller name.
  *
  * <p>Starting points: {@link io.quorate.grpc.peer.GrpcTransport}, {@link
  * io.quorate.grpc.peer.PeerConfig}.

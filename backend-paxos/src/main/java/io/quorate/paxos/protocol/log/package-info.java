@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What an acceptor must never forget: its promise, and what it has accepted.
+ * Internal: What an acceptor must never forget: its promise, and what it has accepted.
  *
  * <p>Starting point: {@link io.quorate.paxos.protocol.log.PaxosLog}.
  */

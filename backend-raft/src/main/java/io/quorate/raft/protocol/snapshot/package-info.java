@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The log cut behind snapshots (Raft paper §7).
+ * Internal: The log cut behind snapshots (Raft paper §7).
  *
  * <p>Starting point: {@link io.quorate.raft.protocol.snapshot.Compaction}.
  */

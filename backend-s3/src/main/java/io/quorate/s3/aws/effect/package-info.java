@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Effects on buckets, whatever the backend of the group.
+ * API: Effects on buckets, whatever the backend of the group.
  *
  * <p>Starting point: {@link io.quorate.s3.aws.effect.S3Effects}.
  */

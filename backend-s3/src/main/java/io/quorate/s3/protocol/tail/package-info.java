@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Everybody else reads: entries pushed by the leader, entries and snapshots pulled from the bucket.
+ * Internal: Everybody else reads: entries pushed by the leader, entries and snapshots pulled from
+ * the bucket.
  *
  * <p>Starting points: {@link io.quorate.s3.protocol.tail.Puller}, {@link
  * io.quorate.s3.protocol.tail.Pushes}.

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Who the members are, who is primary when, and how many make a quorum.
+ * Internal: Who the members are, who is primary when, and how many make a quorum.
  *
  * <p>Starting point: {@link io.quorate.vsr.protocol.group.Group}.
  */

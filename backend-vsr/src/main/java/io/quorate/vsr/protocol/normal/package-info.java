@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * A backup's side of normal operation (VRR §4.1).
+ * Internal: A backup's side of normal operation (VRR §4.1).
  *
  * <p>Starting point: {@link io.quorate.vsr.protocol.normal.Backup}.
  */

@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The way back of a replica that may have lost what it had acknowledged (in place of VRR §4.3).
+ * Internal: The way back of a replica that may have lost what it had acknowledged (in place of VRR
+ * §4.3).
  *
  * <p>Starting point: {@link io.quorate.vsr.protocol.recovery.HeadRecovery}.
  */

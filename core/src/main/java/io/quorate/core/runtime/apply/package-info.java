@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The apply loop, which runs the state machine, and the two background threads that it feeds: the
- * result verifier and the snapshot writer.
+ * Internal: The apply loop, which runs the state machine, and the two background threads that it
+ * feeds: the result verifier and the snapshot writer.
  */
 @NullMarked
 package io.quorate.core.runtime.apply;

@@ -1,6 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Runs the application's role listeners, leader duties and effect handlers on virtual threads. */
+/**
+ * Internal: Runs the application's role listeners, leader duties and effect handlers on virtual
+ * threads.
+ */
 @NullMarked
 package io.quorate.core.runtime.callback;
 

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** The queues, published state and helpers that several of a replica's threads use. */
+/** Internal: The queues, published state and helpers that several of a replica's threads use. */
 @NullMarked
 package io.quorate.core.runtime.shared;
 

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Implements a node's {@code StorageEngine} with files on a local disk. */
+/** Internal: Implements a node's {@code StorageEngine} with files on a local disk. */
 @NullMarked
 package io.quorate.disk.engine;
 

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Makes the storage available under {@code quorate.storage = disk}.
+ * Internal: Makes the storage available under {@code quorate.storage = disk}.
  *
  * <p>Starting point: {@link io.quorate.disk.guice.DiskStoragePlugin}.
  */

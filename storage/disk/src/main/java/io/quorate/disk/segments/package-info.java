@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * A log in segment files of our own: preallocated, written once, recycled. Each synced group of
- * changes is one piece of a file ({@link io.quorate.disk.segments.GroupBlock} says how it looks)
- * and an index in memory tells where each slot stands.
+ * Internal: A log in segment files of our own: preallocated, written once, recycled. Each synced
+ * group of changes is one piece of a file ({@link io.quorate.disk.segments.GroupBlock} says how it
+ * looks) and an index in memory tells where each slot stands.
  *
  * <p>Starting points: {@link io.quorate.disk.segments.SegmentFiles}, then {@link
  * io.quorate.disk.segments.SegmentScan} for what is found after a crash; why, in {@code

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What programs of earlier releases name.
+ * Internal: What programs of earlier releases name.
  *
  * <p>Starting point: {@link io.quorate.disk.guice.DiskStoragePlugin}, which has taken its place.
  */

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What every adapter of a port owes, as JUnit suites: a test class of an adapter implements the
- * suite's interface and its one factory method. The fakes here prove the suites and serve other
+ * SPI: What every adapter of a port owes, as JUnit suites: a test class of an adapter implements
+ * the suite's interface and its one factory method. The fakes here prove the suites and serve other
  * tests.
  *
  * <p>Starting points: {@link io.quorate.sim.contract.LogStoreContract}, {@link

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * A small S3 server for development and tests, on which everyday tools work: it takes any
+ * Internal: A small S3 server for development and tests, on which everyday tools work: it takes any
  * signature. Conditional writes are atomic, objects are in memory or in a folder, and it is slow
  * and faulty where that is wanted. What it does not do it refuses by name.
  *

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Histories of what clients saw, and the questions asked of them afterwards.
+ * API: Histories of what clients saw, and the questions asked of them afterwards.
  *
  * <p>Starting points: {@link io.quorate.sim.check.History} records, {@link
  * io.quorate.sim.check.Linearizability} decides against a {@link io.quorate.sim.check.Model};

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * The network between replicas and to their clients, and what goes wrong in it.
+ * SPI: The network between replicas and to their clients, and what goes wrong in it.
  *
  * <p>Starting points: {@link io.quorate.sim.net.SimNetwork}, {@link io.quorate.sim.net.Link} for
  * the faults.

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Stories: one failure, told in order, on a whole group in virtual time.
+ * SPI: Stories: one failure, told in order, on a whole group in virtual time.
  *
  * <p>Starting point: {@link io.quorate.sim.scenario.Scenario}.
  */

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What happened in a run: as a hash that proves two runs equal, and as a listing to read.
+ * SPI: What happened in a run: as a hash that proves two runs equal, and as a listing to read.
  *
  * <p>Starting points: {@link io.quorate.sim.trace.TraceLog}, {@link
  * io.quorate.sim.trace.SpaceTime}.
