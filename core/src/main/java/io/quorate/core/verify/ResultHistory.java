@@ -80,13 +80,15 @@ public final class ResultHistory {
     if (entry.firstIndex() != index + 1) {
       restartAt(entry.firstIndex() - 1); // a forced recovery made the indexes jump
     }
-    for (int i = 0; i < entry.count(); i++) {
-      index++;
+    int[] sums = new int[entry.count()];
+    for (int i = 0; i < sums.length; i++) {
       sum += hashes[i];
-      for (SumRing ring : rings) {
-        ring.offer(index, sum);
-      }
+      sums[i] = sum;
     }
+    for (SumRing ring : rings) {
+      ring.offer(index + 1, sums);
+    }
+    index += sums.length;
     slot = entry.slot();
     epoch = entry.epoch();
     hash = entry.hash();

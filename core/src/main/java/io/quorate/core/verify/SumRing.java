@@ -26,11 +26,15 @@ final class SumRing {
     added = 0;
   }
 
-  /** Offers the sum of the next index. */
-  void offer(long index, int sum) {
-    if (align(index) != index) {
-      return;
+  /** Offers the sums of the next indexes, which start at {@code first}. */
+  void offer(long first, int[] offered) {
+    int stride = 1 << shift;
+    for (int i = (int) (align(first + stride - 1) - first); i < offered.length; i += stride) {
+      add(first + i, offered[i]);
     }
+  }
+
+  private void add(long index, int sum) {
     if (added == sums.length && sums.length < capacity) {
       sums = Arrays.copyOf(sums, 2 * sums.length);
     }
