@@ -32,7 +32,7 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
     byte[] bytes;
     try {
       // Exactly as long as it must be: available() of gRPC's streams is what is left.
-      bytes = in.readNBytes(in.available());
+      bytes = PeerFrameMarshaller.readExactly(in, in.available());
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory failed", e);
     }

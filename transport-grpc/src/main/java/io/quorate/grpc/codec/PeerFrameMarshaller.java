@@ -131,6 +131,13 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     }
   }
 
+  /** Reads available bytes with one copy. {@code readNBytes(length)} copies large reads twice. */
+  static byte[] readExactly(InputStream in, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    int read = in.readNBytes(bytes, 0, length);
+    return read == length ? bytes : Arrays.copyOf(bytes, read);
+  }
+
   private static PeerFrame parseMessages(byte[] prefix, InputStream in) throws IOException {
     byte[] sizes = in.readNBytes(8);
     if (sizes.length < 8) {
@@ -165,7 +172,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
         if (length < 0 || length > in.available()) {
           return new PeerFrame.Malformed("a frame whose attachments do not fit");
         }
-        attachments.add(in.readNBytes(length));
+        attachments.add(readExactly(in, length));
       }
       messages.add(new WireMessage(Arrays.copyOfRange(front, head, head + headBytes), attachments));
       head += headBytes;
