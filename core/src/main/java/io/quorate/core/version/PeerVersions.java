@@ -67,10 +67,13 @@ public final class PeerVersions {
    */
   public synchronized @Nullable String obstacle(
       List<NodeId> voters, int version, boolean ignoreUnknown) {
-    for (NodeId voter : voters) {
-      if (of(voter) != UNKNOWN && of(voter) < version) {
-        return voter + " supports only version " + of(voter) + ". Deploy the new code there";
-      }
+    List<String> outdated =
+        voters.stream()
+            .filter(voter -> of(voter) != UNKNOWN && of(voter) < version)
+            .map(voter -> voter + " supports only version " + of(voter))
+            .toList();
+    if (!outdated.isEmpty()) {
+      return String.join(", and ", outdated) + ". Deploy the new code there";
     }
     for (NodeId voter : voters) {
       if (of(voter) == UNKNOWN && !ignoreUnknown) {

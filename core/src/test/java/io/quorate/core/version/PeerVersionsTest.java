@@ -25,6 +25,14 @@ final class PeerVersionsTest {
   }
 
   @Test
+  void everyOlderVoterIsNamed() {
+    versions.connected(N2, 1);
+
+    assertThat(versions.obstacle(VOTERS, 3, false))
+        .startsWith("n1 supports only version 2, and n2 supports only version 1.");
+  }
+
+  @Test
   void aVoterOfAnEarlierReleaseIsAnObstacleWithoutForce() {
     versions.connected(N2, 0);
 
