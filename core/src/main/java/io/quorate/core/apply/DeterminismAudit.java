@@ -173,7 +173,7 @@ public final class DeterminismAudit implements StateMachine {
     context.rewind();
     Outcome second = outcome(copy, command, context);
     compare("request", context.firstRequests(), context.requests(), context);
-    compare("result", first.comparable(), second.comparable(), context);
+    compare("result", first.comparableTo(second), second.comparableTo(first), context);
     compare("state", after, stateOf(copy), context);
     compare("digest", digest, digestOf(copy), context);
   }
@@ -216,8 +216,14 @@ public final class DeterminismAudit implements StateMachine {
 
   /** What applying came to: a result, or an exception, which is a result too. */
   private record Outcome(byte[] result, @Nullable RuntimeException thrown) {
-    byte[] comparable() {
-      return thrown == null ? result : ("! " + thrown).getBytes(StandardCharsets.UTF_8);
+    byte[] comparableTo(Outcome other) {
+      if (thrown == null) {
+        return result;
+      }
+      // The JIT compiler drops the message of an implicit exception that is thrown often.
+      boolean dropped = other.thrown != null && other.thrown.getMessage() == null;
+      String text = dropped ? thrown.getClass().getName() : thrown.toString();
+      return ("! " + text).getBytes(StandardCharsets.UTF_8);
     }
   }
 

@@ -247,6 +247,23 @@ final class DeterminismAuditTest {
   }
 
   @Test
+  void anExceptionThatLosesItsMessageIsTheSameResult() {
+    StateMachine audit =
+        DeterminismAudit.inPlace(
+            new Machine() {
+              private int calls;
+
+              @Override
+              public byte[] apply(byte[] command, ApplyContext context) {
+                throw new ArithmeticException(calls++ == 0 ? "/ by zero" : null);
+              }
+            });
+
+    assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
+        .isInstanceOf(ArithmeticException.class);
+  }
+
+  @Test
   void theClockIsFoundInTheState() {
     assertFound(ReadsTheClock::new, "state");
   }
