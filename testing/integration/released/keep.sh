@@ -66,12 +66,13 @@ program() {
   "${bin}jar" --create --no-manifest --file "$out/reminders.zip" ./*
 }
 
-# The signatures that programs can use. The tracing module and its library are not part of the
-# distribution, so they come from the build and from Maven's local repository.
+# The signatures that programs can use. The tracing module, the test suites and their libraries
+# are not in the distribution, so they come from the build and from Maven's local repository.
 api() {
   local version path=$jars/* jar
   version=$(sed -n 's|.*<opentelemetry.version>\(.*\)<.*|\1|p' "$checkout/pom.xml")
-  for jar in "$checkout"/tracing-opentelemetry/target/quorate-*.jar \
+  for jar in "$checkout"/{tracing-opentelemetry,integrations/opentelemetry,sim,testing/contracts}/target/quorate-*.jar \
+    ~/.m2/repository/org/{junit/*,assertj,opentest4j}/*/*/*.jar \
     ~/.m2/repository/io/opentelemetry/*/"$version"/*.jar; do
     [ ! -f "$jar" ] || path+=:$jar
   done

@@ -70,6 +70,28 @@ public final class SourceMutant {
     return new SourceMutant(name, List.copyOf(more));
   }
 
+  /**
+   * Adds a replacement.
+   *
+   * @deprecated Omit the module, which is now found from the class.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // This module does not depend on that annotation.
+  public SourceMutant replace(String module, Class<?> shipped, String before, String after) {
+    return replace(shipped, before, after);
+  }
+
+  /**
+   * Adds a replacement.
+   *
+   * @deprecated Omit the module, which is now found from the class.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // This module does not depend on that annotation.
+  public SourceMutant replace(String module, String className, String before, String after) {
+    return replace(className, before, after);
+  }
+
   /** What breaks the rule, in a few words. */
   public String name() {
     return name;

@@ -49,7 +49,10 @@ final class Signatures {
   private static final Set<String> OBJECT_METHODS =
       Set.of("boolean equals(Object)", "int hashCode()", "String toString()");
 
-  /** Selects types by a prefix of their names. They are recorded with every type they reach. */
+  /**
+   * Selects, by a prefix of their names, the types that the pages and samples tell users to use.
+   * They are recorded with every type they reach.
+   */
   private static final Pattern PUBLIC_API =
       Pattern.compile(
           """
@@ -62,6 +65,9 @@ final class Signatures {
           | core\\.protocol\\.(ReplicaStatus|RoleChange)
           | sim\\.(MachineSimulation|Backends|Simulation|SimResult|SimPlan|SimScript|Minimiser)
           | sim\\.(scenario\\.Scenario|check\\.)
+          | sim\\.(AnnotatedTrace|trace\\.SpaceTime|machine\\.TestContext|cluster\\.SimPlugin)
+          | sim\\.(rule\\.Rule|mutant\\.MutantSuite|contract\\.(Codec|Swarm)Contract)
+          | sim\\.contract\\.(DamagedLog|FullDisk|LostConnection|LostMemory|Member|Outbox)Stories
           )
           """,
           Pattern.COMMENTS);
