@@ -2,7 +2,6 @@
 
 package io.quorate.sim.mutant;
 
-import io.quorate.sim.contract.DivergenceContract;
 import java.util.List;
 
 /** Mistakes in the runtime's handling of state machines that diverge or are upgraded. */
@@ -14,7 +13,7 @@ public final class DivergenceMutants {
   private DivergenceMutants() {}
 
   /** Returns the mutants, each with the scenario of the given test that finds it. */
-  public static List<MutantCase> foundBy(Class<? extends DivergenceContract> test) {
+  public static List<MutantCase> foundBy(Class<?> test) {
     return List.of(
         MutantCase.story(
             mutant(
