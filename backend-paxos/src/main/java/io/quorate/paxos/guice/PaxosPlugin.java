@@ -3,6 +3,7 @@
 package io.quorate.paxos.guice;
 
 import com.google.inject.Module;
+import io.quorate.core.port.Backend;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
@@ -12,6 +13,7 @@ import io.quorate.paxos.PaxosConfig.Leases;
 import io.quorate.paxos.PaxosConfig.Pipeline;
 import io.quorate.paxos.PaxosConfig.Snapshots;
 import io.quorate.paxos.PaxosConfig.Timing;
+import io.quorate.paxos.backend.PaxosBackend;
 import java.time.Duration;
 
 /**
@@ -32,6 +34,8 @@ import java.time.Duration;
  * log-window = 4 MiB
  * snapshot-chunk = 1 MiB
  * </pre>
+ *
+ * @hidden
  */
 public final class PaxosPlugin implements BackendPlugin {
   private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -44,7 +48,8 @@ public final class PaxosPlugin implements BackendPlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return new PaxosBindings(read(section));
+    PaxosConfig config = read(section);
+    return binder -> binder.bind(Backend.class).toInstance(new PaxosBackend(config));
   }
 
   static PaxosConfig read(ConfigSection section) {

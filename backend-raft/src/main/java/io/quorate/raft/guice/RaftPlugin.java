@@ -3,6 +3,7 @@
 package io.quorate.raft.guice;
 
 import com.google.inject.Module;
+import io.quorate.core.port.Backend;
 import io.quorate.core.quorum.Quiescence;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
@@ -13,9 +14,14 @@ import io.quorate.raft.RaftConfig.Pipeline;
 import io.quorate.raft.RaftConfig.Safeguards;
 import io.quorate.raft.RaftConfig.Snapshots;
 import io.quorate.raft.RaftConfig.Timing;
+import io.quorate.raft.backend.RaftBackend;
 import java.time.Duration;
 
-/** Reads the section {@code quorate.raft}. */
+/**
+ * Reads the section {@code quorate.raft}.
+ *
+ * @hidden
+ */
 public final class RaftPlugin implements BackendPlugin {
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofHours(1);
@@ -27,7 +33,8 @@ public final class RaftPlugin implements BackendPlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return new RaftBindings(read(section));
+    RaftConfig config = read(section);
+    return binder -> binder.bind(Backend.class).toInstance(new RaftBackend(config));
   }
 
   static RaftConfig read(ConfigSection section) {

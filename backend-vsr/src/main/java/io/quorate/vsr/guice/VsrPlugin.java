@@ -3,6 +3,7 @@
 package io.quorate.vsr.guice;
 
 import com.google.inject.Module;
+import io.quorate.core.port.Backend;
 import io.quorate.core.quorum.Quiescence;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
@@ -12,6 +13,7 @@ import io.quorate.vsr.VsrConfig.Pipeline;
 import io.quorate.vsr.VsrConfig.Safeguards;
 import io.quorate.vsr.VsrConfig.Snapshots;
 import io.quorate.vsr.VsrConfig.Timing;
+import io.quorate.vsr.backend.VsrBackend;
 import java.time.Duration;
 
 /**
@@ -35,6 +37,8 @@ import java.time.Duration;
  * snapshot-chunk = 1 MiB
  * retain-slots = 1024
  * </pre>
+ *
+ * @hidden
  */
 public final class VsrPlugin implements BackendPlugin {
   private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -47,7 +51,8 @@ public final class VsrPlugin implements BackendPlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return new VsrBindings(read(section));
+    VsrConfig config = read(section);
+    return binder -> binder.bind(Backend.class).toInstance(new VsrBackend(config));
   }
 
   static VsrConfig read(ConfigSection section) {

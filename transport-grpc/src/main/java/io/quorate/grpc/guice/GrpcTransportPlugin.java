@@ -7,11 +7,13 @@ import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.Token;
 import io.quorate.grpc.access.AccessRules;
+import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
 import io.quorate.node.config.TlsSettings;
+import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.TransportPlugin;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,8 @@ public final class GrpcTransportPlugin implements TransportPlugin {
 
   @Override
   public Module configure(ConfigSection section, @Nullable TlsSettings tls) {
-    return new GrpcModule(read(section, tls));
+    GrpcSettings settings = read(section, tls);
+    return binder -> binder.bind(Network.class).toInstance(new GrpcNetwork(settings));
   }
 
   static GrpcSettings read(ConfigSection section, @Nullable TlsSettings tls) {

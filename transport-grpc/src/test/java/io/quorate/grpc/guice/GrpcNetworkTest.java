@@ -5,8 +5,6 @@ package io.quorate.grpc.guice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.inject.Guice;
-import com.google.inject.Stage;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
@@ -69,9 +67,7 @@ final class GrpcNetworkTest {
       };
 
   private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-  private final Network network =
-      Guice.createInjector(Stage.PRODUCTION, new GrpcModule(settings(null)))
-          .getInstance(Network.class);
+  private final Network network = new GrpcNetwork(settings(null));
 
   private static GrpcSettings settings(TlsFiles tls) {
     return new GrpcSettings(
