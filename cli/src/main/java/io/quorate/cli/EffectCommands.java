@@ -4,18 +4,17 @@ package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.effect.Effect;
-import io.quorate.core.outbox.EffectPage;
+import io.quorate.api.effect.PendingEffect;
 import io.quorate.core.outbox.Origin;
-import io.quorate.core.outbox.WaitingEffect;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,6 @@ import picocli.CommandLine.Spec;
       EffectCommands.Drop.class
     })
 final class EffectCommands implements Runnable {
-  private static final Origin START = new Origin(0, 0);
 
   @Spec private CommandSpec spec;
 
@@ -71,7 +69,7 @@ final class EffectCommands implements Runnable {
       Table table = new Table("EFFECT", "TYPE", "KEY", "AGE", "FAILURES", "NEXT", "LAST FAILURE");
       int count = 0;
       try (QuorateClient client = group.connect()) {
-        for (Listed listed : all(client, dead, type)) {
+        for (PendingEffect listed : all(client, dead, type)) {
           count++;
           if (json) {
             out.println(json(listed, false));
@@ -89,16 +87,15 @@ final class EffectCommands implements Runnable {
       return 0;
     }
 
-    private static String[] row(Listed listed) {
-      WaitingEffect effect = listed.effect;
+    private static String[] row(PendingEffect listed) {
       return new String[] {
-        effect.origin().toString(),
-        Words.printable(effect.effect().type()),
-        effect.effect().key().isEmpty() ? "-" : Words.printable(effect.effect().key()),
+        listed.id(),
+        Words.printable(listed.effect().type()),
+        listed.effect().key().isEmpty() ? "-" : Words.printable(listed.effect().key()),
         Words.time(listed.age()),
-        Integer.toString(effect.failures()),
-        listed.next(),
-        effect.trouble().isEmpty() ? "-" : Words.printable(effect.trouble())
+        Integer.toString(listed.failures()),
+        next(listed),
+        listed.lastFailure().isEmpty() ? "-" : Words.printable(listed.lastFailure())
       };
     }
   }
@@ -120,20 +117,17 @@ final class EffectCommands implements Runnable {
 
     @Override
     public Integer call() {
-      Origin origin = origin(effect);
+      String id = id(effect);
       try (QuorateClient client = group.connect()) {
-        EffectPage page = client.effects(before(origin), false).join();
-        for (WaitingEffect each : page.effects()) {
-          if (each.origin().equals(origin)) {
-            print(new Listed(each, page.timeNanos()));
-            return 0;
-          }
-        }
+        Optional<PendingEffect> found = client.admin().effect(id).join();
+        print(
+            found.orElseThrow(() ->
+                CommandFailure.failed("effect " + id + " is done, was dropped, or never was")));
+        return 0;
       }
-      throw CommandFailure.failed("effect " + origin + " is done, was dropped, or never was");
     }
 
-    private void print(Listed listed) {
+    private void print(PendingEffect listed) {
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
         out.println(json(listed, true));
@@ -163,7 +157,7 @@ final class EffectCommands implements Runnable {
     @Override
     public Integer call() {
       try (QuorateClient client = group.connect()) {
-        return chosen.each(client, spec, client::retryEffect, "will be attempted again");
+        return chosen.each(client, spec, client.admin()::retryEffect, "will be attempted again");
       }
     }
   }
@@ -181,7 +175,7 @@ final class EffectCommands implements Runnable {
     @Override
     public Integer call() {
       try (QuorateClient client = group.connect()) {
-        return chosen.each(client, spec, client::dropEffect, "is dropped");
+        return chosen.each(client, spec, client.admin()::dropEffect, "is dropped");
       }
     }
   }
@@ -204,7 +198,7 @@ final class EffectCommands implements Runnable {
     private @Nullable String type;
 
     private interface Action {
-      CompletableFuture<Boolean> on(Origin effect);
+      CompletableFuture<Boolean> on(String effect);
     }
 
     private int each(QuorateClient client, CommandSpec spec, Action action, String done) {
@@ -213,20 +207,20 @@ final class EffectCommands implements Runnable {
             "name effects, as in 4711.0, or say --dead for all dead letters, with --type or"
                 + " without");
       }
-      List<Origin> origins = new ArrayList<>();
-      effects.forEach(text -> origins.add(origin(text)));
+      List<String> ids = new ArrayList<>();
+      effects.forEach(text -> ids.add(id(text)));
       if (dead) {
-        all(client, true, type).forEach(listed -> origins.add(listed.effect.origin()));
+        all(client, true, type).forEach(listed -> ids.add(listed.id()));
       }
       PrintWriter out = spec.commandLine().getOut();
       int missing = 0;
-      for (Origin origin : origins) {
-        boolean there = action.on(origin).join();
+      for (String id : ids) {
+        boolean there = action.on(id).join();
         missing += there ? 0 : 1;
-        out.println(origin + " " + (there ? done : "is done, was dropped, or never was"));
+        out.println(id + " " + (there ? done : "is done, was dropped, or never was"));
         out.flush();
       }
-      if (origins.isEmpty()) {
+      if (ids.isEmpty()) {
         out.println("there are no dead letters");
         out.flush();
       }
@@ -234,64 +228,40 @@ final class EffectCommands implements Runnable {
     }
   }
 
-  /** An effect at the time at which it was looked up. */
-  private record Listed(WaitingEffect effect, long timeNanos) {
-    Duration age() {
-      return Duration.ofNanos(Math.max(0, timeNanos - effect.emittedNanos()));
+  private static String next(PendingEffect effect) {
+    if (effect.dead()) {
+      return "dead letter";
     }
-
-    String next() {
-      if (effect.dead()) {
-        return "dead letter";
-      }
-      long waitNanos = effect.notBeforeNanos() - timeNanos;
-      return waitNanos > 0 ? "in " + Words.time(Duration.ofNanos(waitNanos)) : "now";
-    }
+    return effect.delay().isZero() ? "now" : "in " + Words.time(effect.delay());
   }
 
-  private static List<Listed> all(QuorateClient client, boolean dead, @Nullable String type) {
-    List<Listed> all = new ArrayList<>();
-    Origin after = START;
-    while (true) {
-      EffectPage page = client.effects(after, dead).join();
-      for (WaitingEffect effect : page.effects()) {
-        after = effect.origin();
-        if (type == null || type.equals(effect.effect().type())) {
-          all.add(new Listed(effect, page.timeNanos()));
-        }
-      }
-      if (!page.more() || page.effects().isEmpty()) {
-        return all;
-      }
-    }
+  private static List<PendingEffect> all(
+      QuorateClient client, boolean dead, @Nullable String type) {
+    List<PendingEffect> all =
+        (dead ? client.admin().deadLetters() : client.admin().effects()).join();
+    return all.stream().filter(each -> type == null || type.equals(each.effect().type())).toList();
   }
 
-  private static Origin origin(String text) {
+  /** Validates an id, so that a malformed one fails the command before anything is changed. */
+  private static String id(String text) {
     try {
-      return Origin.parse(text);
+      return Origin.parse(text).toString();
     } catch (IllegalArgumentException e) {
       throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Origin before(Origin origin) {
-    return origin.ordinal() > 0
-        ? new Origin(origin.index(), origin.ordinal() - 1)
-        : new Origin(origin.index() - 1, Integer.MAX_VALUE);
-  }
-
-  private static ObjectNode json(Listed listed, boolean withPayload) {
-    WaitingEffect waiting = listed.effect;
-    Effect effect = waiting.effect();
+  private static ObjectNode json(PendingEffect listed, boolean withPayload) {
+    Effect effect = listed.effect();
     ObjectNode object = Json.object();
-    object.put("effect", waiting.origin().toString());
+    object.put("effect", listed.id());
     object.put("type", effect.type());
     object.put("key", effect.key());
     object.put("age_ms", listed.age().toMillis());
-    object.put("failures", waiting.failures());
-    object.put("dead", waiting.dead());
-    object.put("next", listed.next());
-    object.put("last_failure", waiting.trouble());
+    object.put("failures", listed.failures());
+    object.put("dead", listed.dead());
+    object.put("next", next(listed));
+    object.put("last_failure", listed.lastFailure());
     if (withPayload) {
       String text = text(effect.payload());
       object.put(text == null ? "payload_hex" : "payload", text == null ? hex(effect) : text);

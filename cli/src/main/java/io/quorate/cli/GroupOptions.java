@@ -3,8 +3,8 @@
 package io.quorate.cli;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.node.Backups;
+import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -77,11 +77,14 @@ final class GroupOptions {
 
   /** As {@link #connect()}, with as many unanswered commands in a session. */
   public QuorateClient connect(int outstandingMax) {
-    ClientOptions defaults = ClientOptions.DEFAULT;
-    Duration attempt = timeout.compareTo(ATTEMPT) < 0 ? timeout : ATTEMPT;
-    ClientOptions options =
-        new ClientOptions(
-            timeout, attempt, defaults.retryMin(), defaults.retryMax(), outstandingMax);
+    // The option accepts zero, but ClientSettings does not.
+    Duration limit = timeout.isZero() ? Duration.ofNanos(1) : timeout;
+    Duration attempt = limit.compareTo(ATTEMPT) < 0 ? limit : ATTEMPT;
+    ClientSettings options =
+        ClientSettings.DEFAULT
+            .withTimeout(limit)
+            .withAttemptTimeout(attempt)
+            .withWindow(outstandingMax);
     Where given = where;
     if (given == null) {
       throw new IllegalStateException("picocli demands one of --config and --connect");

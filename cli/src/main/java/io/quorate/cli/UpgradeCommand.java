@@ -3,7 +3,7 @@
 package io.quorate.cli;
 
 import io.quorate.api.error.ConsensusException;
-import io.quorate.core.version.UpgradeRequest;
+import io.quorate.node.GroupAdmin;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -49,7 +49,7 @@ final class UpgradeCommand implements Callable<Integer> {
     if (to != null && to < 1) {
       throw CommandFailure.wrongUse("--to must be 1 or higher, was " + to);
     }
-    UpgradeRequest.Result result = send(new UpgradeRequest(to == null ? 0 : to, force, dryRun));
+    GroupAdmin.VersionChange result = send(to == null ? 0 : to);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(
@@ -70,9 +70,10 @@ final class UpgradeCommand implements Callable<Integer> {
     return 0;
   }
 
-  private UpgradeRequest.Result send(UpgradeRequest request) {
+  private GroupAdmin.VersionChange send(int version) {
     try (QuorateClient client = group.connect()) {
-      return client.upgrade(request).join();
+      GroupAdmin admin = force ? client.admin().forced() : client.admin();
+      return (dryRun ? admin.checkUpgrade(version) : admin.upgrade(version)).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConsensusException failure) {
         // The client retries this like a read, so a timeout wrongly looks like NOT_APPLIED.

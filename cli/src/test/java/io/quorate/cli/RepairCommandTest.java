@@ -113,7 +113,8 @@ class RepairCommandTest {
       Path directory = node(group, broken).config().dataDirectory();
       put(node(group, broken), "before");
       node(group, broken).takeSnapshot().join();
-      assertThat(repair(group, broken).err()).contains("in use");
+      assertThat(repair(group, broken).err())
+          .contains("in use", "Stop replica " + broken + " before you repair it");
       group.kill(broken);
       List<Path> old = snapshots(directory);
       Files.writeString(directory.resolve("results"), "wrong");

@@ -11,11 +11,14 @@ import io.quorate.api.error.Overloaded;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.core.client.Answer;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Requests of operators to one replica, as futures. */
 final class AdminCalls {
@@ -25,39 +28,29 @@ final class AdminCalls {
     this.gateway = gateway;
   }
 
-  /** Asks this replica, whoever leads. */
+  /** Returns the committed members that this replica knows. */
+  CompletableFuture<GroupView> members() {
+    return ask(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
+  }
+
+  /** Asks this replica, even if it is not the leader. */
   CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
-    Answer<byte[]> answer = new Answer<>(ClientOptions.DEFAULT.callbacks());
-    gateway.ask(
-        subject,
-        question,
-        new Gateway.ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {
-            answer.done(result);
-          }
-
-          @Override
-          public void refused(long tag, Refusal refusal) {
-            answer.failed(failure(refusal));
-          }
-
-          @Override
-          public void flush() {}
-        },
-        0);
-    gateway.flush();
-    return answer;
+    return send(sink -> gateway.ask(subject, question, sink, 0), result -> result);
   }
 
+  @SuppressWarnings("NullAway") // A Void future completes with null.
   CompletableFuture<Void> call(AdminCommand command) {
-    Answer<Void> answer = new Answer<>(ClientOptions.DEFAULT.callbacks());
-    gateway.admin(
-        command,
+    return send(sink -> gateway.admin(command, sink, 0), result -> null);
+  }
+
+  private <T> CompletableFuture<T> send(
+      Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
+    Answer<T> answer = new Answer<>(ClientOptions.DEFAULT.callbacks());
+    request.accept(
         new Gateway.ReplySink() {
           @Override
           public void done(long tag, long index, long epoch, byte[] result) {
-            complete(answer);
+            answer.done(decode.apply(result));
           }
 
           @Override
@@ -67,15 +60,9 @@ final class AdminCalls {
 
           @Override
           public void flush() {}
-        },
-        0);
+        });
     gateway.flush();
     return answer;
-  }
-
-  @SuppressWarnings("NullAway") // a Void future ends with null, which its type cannot say
-  private static void complete(Answer<Void> answer) {
-    answer.done(null);
   }
 
   private static ConsensusException failure(Refusal refusal) {

@@ -29,7 +29,7 @@ public final class ClientSettings {
 
   private final ClientOptions options;
 
-  private ClientSettings(ClientOptions options) {
+  ClientSettings(ClientOptions options) {
     this.options = options;
   }
 

@@ -2,9 +2,6 @@
 
 package io.quorate.node;
 
-import com.google.inject.Guice;
-import com.google.inject.Injector;
-import com.google.inject.Stage;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.peers.Membership;
@@ -49,13 +46,9 @@ public final class LastSurvivor implements AutoCloseable {
    * @throws StartException there are no files of the replica, it runs, or another member does
    */
   public static LastSurvivor open(QuorateConfig config) {
-    Injector injector =
-        Guice.createInjector(
-            Stage.DEVELOPMENT,
-            new StrictModule(),
-            new QuorateStorage.BackendModule(config.plugins()));
-    Backend backend = injector.getInstance(Backend.class);
-    StorageEngine storage = injector.getInstance(StorageEngine.class);
+    Plugins plugins = Plugins.of(config);
+    Backend backend = plugins.backend();
+    StorageEngine storage = plugins.storage();
     Path directory = config.dataDirectory();
     if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {
       throw new StartException(directory + " holds no files of a replica");

@@ -5,7 +5,6 @@ package io.quorate.node;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.GatewayDirectory;
-import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.Gateway;
 import io.quorate.node.config.Endpoint;
@@ -151,10 +150,10 @@ final class MemberDirectory implements GatewayDirectory {
   private void askForMembers(Gateway replica) {
     CompletableFuture<Void> unused =
         new AdminCalls(replica)
-            .ask(Gateway.Subject.MEMBERS, new byte[0])
+            .members()
             .handle((view, failure) -> {
               if (view != null) {
-                meet(GroupView.decode(view).configuration().members());
+                meet(view.configuration().members());
               }
               return null;
             });

@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.peers.Membership;
-import io.quorate.core.port.Gateway;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -81,9 +80,7 @@ final class Neighbours {
             replica ->
                 replica
                     .introduction(PATIENCE.toNanos())
-                    .thenCompose(unused ->
-                        new AdminCalls(replica.gateway()).ask(Gateway.Subject.MEMBERS, new byte[0]))
-                    .thenApply(GroupView::decode));
+                    .thenCompose(unused -> new AdminCalls(replica.gateway()).members()));
     answers.forEach((node, view) -> {
       if (view.slot() == 0
           && view.configuration().has(config.node())

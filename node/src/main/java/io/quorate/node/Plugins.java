@@ -2,7 +2,6 @@
 
 package io.quorate.node;
 
-import com.google.inject.AbstractModule;
 import com.google.inject.CreationException;
 import com.google.inject.Guice;
 import com.google.inject.Injector;
@@ -16,7 +15,7 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** The parts of a replica that its configuration selects. Creating them opens nothing. */
 record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
@@ -32,7 +31,14 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
     try {
       injector =
           Guice.createInjector(
-              Stage.PRODUCTION, new StrictModule(), new PluginModule(config.plugins()));
+              Stage.PRODUCTION,
+              new StrictModule(),
+              binder -> {
+                // Requesting the providers reports all missing bindings at once.
+                Stream.of(Backend.class, StorageEngine.class, Network.class)
+                    .forEach(binder::getProvider);
+                config.plugins().forEach(binder::install);
+              });
     } catch (CreationException e) {
       throw new ConfigurationException(
           e.getErrorMessages().stream().map(Message::getMessage).toList());
@@ -47,6 +53,11 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
         injector.getInstance(Network.class));
   }
 
+  /** Creates the part that a single plugin binds. */
+  static <T> T instance(Class<T> type, Module plugin) {
+    return Guice.createInjector(Stage.PRODUCTION, new StrictModule(), plugin).getInstance(type);
+  }
+
   private static ObjectStorage noObjects(Backend backend) {
     return (group, node) -> {
       if (backend.needs().objects()) {
@@ -57,21 +68,5 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
       }
       return ObjectStore.NONE;
     };
-  }
-
-  private static final class PluginModule extends AbstractModule {
-    private final List<Module> plugins;
-
-    PluginModule(List<Module> plugins) {
-      this.plugins = plugins;
-    }
-
-    @Override
-    protected void configure() {
-      requireBinding(Backend.class);
-      requireBinding(StorageEngine.class);
-      requireBinding(Network.class);
-      plugins.forEach(this::install);
-    }
   }
 }

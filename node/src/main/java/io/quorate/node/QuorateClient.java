@@ -2,9 +2,7 @@
 
 package io.quorate.node;
 
-import com.google.inject.Guice;
 import com.google.inject.Module;
-import com.google.inject.Stage;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.client.Answer;
@@ -21,7 +19,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
-import io.quorate.core.version.UpgradeRequest;
+import io.quorate.node.backup.Waits;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -73,14 +71,20 @@ public final class QuorateClient implements AutoCloseable {
     return connect(group, ClientSettings.DEFAULT);
   }
 
-  /** As {@link #connect(GroupConfig)}, with patience and callbacks of one's own. */
+  /** As {@link #connect(GroupConfig)}, with custom timeouts and callbacks. */
   public static QuorateClient connect(GroupConfig group, ClientSettings settings) {
-    return connect(group, settings.options());
+    return new QuorateClient(
+        group, network(group.transport()), new SystemClock(), settings.options());
   }
 
-  /** As {@link #connect(GroupConfig, ClientSettings)}, with the options that the runtime takes. */
+  /**
+   * Connects with internal options.
+   *
+   * @deprecated Use {@link #connect(GroupConfig, ClientSettings)}.
+   */
+  @Deprecated
   public static QuorateClient connect(GroupConfig group, ClientOptions options) {
-    return new QuorateClient(group, network(group.transport()), new SystemClock(), options);
+    return connect(group, new ClientSettings(options));
   }
 
   /**
@@ -93,14 +97,19 @@ public final class QuorateClient implements AutoCloseable {
     return connect(endpoints, ClientSettings.DEFAULT);
   }
 
-  /** As {@link #connect(List)}, with patience and callbacks of one's own. */
+  /** As {@link #connect(List)}, with custom timeouts and callbacks. */
   public static QuorateClient connect(List<Endpoint> endpoints, ClientSettings settings) {
     return connect(endpoints, Map.of(), settings);
   }
 
-  /** As {@link #connect(List, ClientSettings)}, with the options that the runtime takes. */
+  /**
+   * Connects with internal options.
+   *
+   * @deprecated Use {@link #connect(List, ClientSettings)}.
+   */
+  @Deprecated
   public static QuorateClient connect(List<Endpoint> endpoints, ClientOptions options) {
-    return connect(endpoints, Map.of(), options);
+    return connect(endpoints, new ClientSettings(options));
   }
 
   /**
@@ -112,16 +121,22 @@ public final class QuorateClient implements AutoCloseable {
    */
   public static QuorateClient connect(
       List<Endpoint> endpoints, Map<String, String> connections, ClientSettings settings) {
-    return connect(endpoints, connections, settings.options());
-  }
-
-  /** As {@link #connect(List, Map, ClientSettings)}, with the options that the runtime takes. */
-  public static QuorateClient connect(
-      List<Endpoint> endpoints, Map<String, String> settings, ClientOptions options) {
-    Module transport = ConfigReader.transport(settings);
+    ClientOptions options = settings.options();
+    Module transport = ConfigReader.transport(connections);
     Network network = network(transport);
     return new QuorateClient(
         learn(endpoints, network, transport, options), network, new SystemClock(), options);
+  }
+
+  /**
+   * Connects with internal options.
+   *
+   * @deprecated Use {@link #connect(List, Map, ClientSettings)}.
+   */
+  @Deprecated
+  public static QuorateClient connect(
+      List<Endpoint> endpoints, Map<String, String> settings, ClientOptions options) {
+    return connect(endpoints, settings, new ClientSettings(options));
   }
 
   private static GroupConfig learn(
@@ -150,8 +165,7 @@ public final class QuorateClient implements AutoCloseable {
         members.putAll(answer.members());
         reached.put(answer.node(), endpoints.get(i));
       } catch (ExecutionException e) {
-        Throwable cause = e.getCause() == null ? e : e.getCause();
-        failures.add(endpoints.get(i) + ": " + cause.getMessage());
+        failures.add(endpoints.get(i) + ": " + Waits.cause(e).getMessage());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         failures.add(endpoints.get(i) + ": interrupted");
@@ -209,8 +223,7 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   static Network network(Module transport) {
-    return Guice.createInjector(Stage.PRODUCTION, new StrictModule(), transport)
-        .getInstance(Network.class);
+    return Plugins.instance(Network.class, transport);
   }
 
   /** The replicated state machine; closing it closes this client. */
@@ -231,16 +244,19 @@ public final class QuorateClient implements AutoCloseable {
     directory.find(timeout);
   }
 
-  /** Who belongs to the group, as one replica knows it: only what is committed. */
+  /** Returns the operations on members, effects and the state machine version. */
+  public GroupAdmin admin() {
+    return new GroupAdmin(this, log, false);
+  }
+
+  /** Returns a replica's committed configuration as SPI types. Prefer {@link GroupAdmin#voters}. */
   public CompletableFuture<GroupView> group(NodeId replica) {
-    return new AdminCalls(remote(replica).gateway())
-        .ask(Gateway.Subject.MEMBERS, new byte[0])
-        .thenApply(GroupView::decode);
+    return new AdminCalls(remote(replica).gateway()).members();
   }
 
   /**
-   * Asks {@code leader} to change the members of the group. Completes once the log says so; what
-   * follows by itself, such as the vote of a replica that is joining, {@link #group} shows.
+   * Sends a membership change as an SPI type, for tools that make it conditional on the result of
+   * {@link #group}. Completes when the request is in the log. Applications use {@link #admin}.
    */
   public CompletableFuture<Void> changeMembers(NodeId leader, ChangeRequest request) {
     return new AdminCalls(remote(leader).gateway()).call(new AdminCommand.ChangeMembers(request));
@@ -295,36 +311,31 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Activates a version of the state machine, which cannot be undone. The request goes to the
-   * leader, and is retried until the client's timeout. Repeating it is harmless.
+   * Returns the next page of pending effects.
    *
-   * @return the active version before and after. It fails with {@link
-   *     io.quorate.api.error.ReadRefused} if a voter does not support the version, or a higher one
-   *     is active. After a timeout the version may be active nevertheless
+   * @deprecated Use {@link GroupAdmin#effects} or {@link GroupAdmin#deadLetters}.
    */
-  public CompletableFuture<UpgradeRequest.Result> upgrade(UpgradeRequest request) {
-    return log.ask(Gateway.Subject.UPGRADE, request.encode())
-        .thenApply(UpgradeRequest.Result::decode);
+  @Deprecated
+  public CompletableFuture<EffectPage> effects(Origin after, boolean deadOnly) {
+    return admin().page(after, deadOnly);
   }
 
   /**
-   * Effects that are not done, in the order in which they were emitted, as many as an answer may
-   * hold.
+   * Retries an effect. Returns false if it is not pending.
    *
-   * @param after the last one that is known already
-   * @param deadOnly whether only dead letters are wanted
+   * @deprecated Use {@link GroupAdmin#retryEffect}.
    */
-  public CompletableFuture<EffectPage> effects(Origin after, boolean deadOnly) {
-    return log.ask(Gateway.Subject.EFFECTS, new EffectPage.Query(after, deadOnly).encode())
-        .thenApply(EffectPage::decode);
-  }
-
-  /** Has an effect attempted at once, and as often as a new one; false if there is none such. */
+  @Deprecated
   public CompletableFuture<Boolean> retryEffect(Origin effect) {
     return log.settle(new Settlement.Again(effect));
   }
 
-  /** Has an effect forgotten; false if there is none such. */
+  /**
+   * Discards an effect. Returns false if it is not pending.
+   *
+   * @deprecated Use {@link GroupAdmin#dropEffect}.
+   */
+  @Deprecated
   public CompletableFuture<Boolean> dropEffect(Origin effect) {
     return log.settle(new Settlement.Dropped(effect));
   }

@@ -447,20 +447,25 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * As {@link #log()}, for one user, with patience and callbacks of its own. It is closed by itself
-   * or with this node.
+   * As {@link #log()}, for one user, with its own timeouts and callbacks. It is closed by itself or
+   * with this node.
    */
-  public ReplicatedLog newClient(ClientSettings settings) {
-    return newClient(settings.options());
-  }
-
-  /** As {@link #newClient(ClientSettings)}, with the options that the runtime takes. */
-  public synchronized ReplicatedLog newClient(ClientOptions options) {
+  public synchronized ReplicatedLog newClient(ClientSettings settings) {
     Running present = running();
     present.clients().removeIf(LogClient::isClosed);
-    LogClient client = client(present.replica(), present.host(), options);
+    LogClient client = client(present.replica(), present.host(), settings.options());
     present.clients().add(client);
     return client;
+  }
+
+  /**
+   * Creates a client with internal options.
+   *
+   * @deprecated Use {@link #newClient(ClientSettings)}.
+   */
+  @Deprecated
+  public ReplicatedLog newClient(ClientOptions options) {
+    return newClient(new ClientSettings(options));
   }
 
   /**

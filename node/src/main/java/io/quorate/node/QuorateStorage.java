@@ -2,14 +2,12 @@
 
 package io.quorate.node;
 
-import com.google.inject.AbstractModule;
 import com.google.inject.Guice;
-import com.google.inject.Injector;
 import com.google.inject.Key;
-import com.google.inject.Module;
 import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
 import com.google.inject.multibindings.OptionalBinder;
+import com.google.inject.util.Modules;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableWrite;
@@ -17,7 +15,6 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.node.config.ConfigurationException;
-import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -40,8 +37,7 @@ public final class QuorateStorage {
    * @throws StartException the folder does not exist or holds no replica
    */
   public static boolean inspect(Path directory, PrintWriter out) {
-    return Guice.createInjector(Stage.PRODUCTION, new StrictModule(), ConfigReader.defaultStorage())
-        .getInstance(StorageEngine.class)
+    return Plugins.instance(StorageEngine.class, ConfigReader.defaultStorage())
         .inspect(directory, out);
   }
 
@@ -62,7 +58,10 @@ public final class QuorateStorage {
   static Optional<SharedLog> sharedLog(QuorateConfig config) {
     // Lazily: neither the transport nor the storage engine is wanted here.
     return Guice.createInjector(
-            Stage.DEVELOPMENT, new StrictModule(), new LogModule(config.plugins()))
+            Stage.DEVELOPMENT,
+            new StrictModule(),
+            binder -> OptionalBinder.newOptionalBinder(binder, SharedLog.class),
+            Modules.combine(config.plugins()))
         .getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {}));
   }
 
@@ -87,10 +86,8 @@ public final class QuorateStorage {
    * @throws StartException the directory holds files of a replica, or cannot be made
    */
   public static Path recover(QuorateConfig config) {
-    Injector injector =
-        Guice.createInjector(
-            Stage.DEVELOPMENT, new StrictModule(), new BackendModule(config.plugins()));
-    Backend backend = injector.getInstance(Backend.class);
+    Plugins plugins = Plugins.of(config);
+    Backend backend = plugins.backend();
     byte[] hardState;
     try {
       hardState = backend.afterLostDisk(config.members().size());
@@ -98,8 +95,8 @@ public final class QuorateStorage {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }
     Path directory = config.dataDirectory();
-    injector
-        .getInstance(StorageEngine.class)
+    plugins
+        .storage()
         .replaceLost(
             directory,
             config.group(),
@@ -116,37 +113,6 @@ public final class QuorateStorage {
     if (record != null) {
       long wallNanos = new SystemClock().now().wallNanos();
       Membership.writeAfterLostDisk(record, members, TimeUnit.NANOSECONDS.toSeconds(wallNanos));
-    }
-  }
-
-  static final class BackendModule extends AbstractModule {
-    private final List<Module> plugins;
-
-    BackendModule(List<Module> plugins) {
-      this.plugins = plugins;
-    }
-
-    @Override
-    protected void configure() {
-      requireBinding(Backend.class);
-      requireBinding(StorageEngine.class);
-      OptionalBinder.newOptionalBinder(binder(), ObjectStorage.class);
-      OptionalBinder.newOptionalBinder(binder(), SharedLog.class);
-      plugins.forEach(this::install);
-    }
-  }
-
-  private static final class LogModule extends AbstractModule {
-    private final List<Module> plugins;
-
-    LogModule(List<Module> plugins) {
-      this.plugins = plugins;
-    }
-
-    @Override
-    protected void configure() {
-      OptionalBinder.newOptionalBinder(binder(), SharedLog.class);
-      plugins.forEach(this::install);
     }
   }
 }

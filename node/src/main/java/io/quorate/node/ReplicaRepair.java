@@ -2,15 +2,11 @@
 
 package io.quorate.node;
 
-import com.google.inject.Guice;
-import com.google.inject.Injector;
-import com.google.inject.Stage;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.Backend;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.snapshot.SnapshotHeader;
@@ -29,6 +25,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Replaces the state of a stopped, diverged replica with a snapshot from a healthy peer.
@@ -36,6 +34,8 @@ import java.util.Set;
  * <p>Only derived state is replaced. The log, the hard state and the record of the members stay, so
  * the replica keeps its votes and acknowledged writes. The new snapshot is durable before anything
  * is deleted, so an interrupted repair can be repeated.
+ *
+ * @hidden
  */
 public final class ReplicaRepair {
   /**
@@ -45,6 +45,9 @@ public final class ReplicaRepair {
    * @param index the last command that it includes
    */
   public record Result(NodeId peer, long index, long sizeBytes) {}
+
+  /** The message for a locked directory. Its advice, after the colon, is for starting a replica. */
+  private static final Pattern IN_USE = Pattern.compile("(.* in use by .*): .*");
 
   private final QuorateConfig config;
   private final StorageEngine.Opened files;
@@ -63,25 +66,33 @@ public final class ReplicaRepair {
    */
   public static Result run(QuorateConfig config, Optional<NodeId> from, BackupProgress progress)
       throws IOException {
-    Injector injector =
-        Guice.createInjector(
-            Stage.DEVELOPMENT,
-            new StrictModule(),
-            new QuorateStorage.BackendModule(config.plugins()));
-    StorageEngine storage = injector.getInstance(StorageEngine.class);
-    String backend = injector.getInstance(Backend.class).name();
+    Plugins plugins = Plugins.of(config);
     Path directory = config.dataDirectory();
-    if (storage.filesOfReplica(directory).isEmpty()) {
+    if (plugins.storage().filesOfReplica(directory).isEmpty()) {
       throw new StartException(
           directory
               + " holds no replica. Run this on the machine of "
               + config.node()
               + ", with its data-dir");
     }
-    try (StorageEngine.Opened files =
-            storage.open(directory, config.group(), config.node(), backend);
+    try (StorageEngine.Opened files = open(plugins, config);
         QuorateClient client = QuorateClient.connect(config.groupConfig())) {
       return new ReplicaRepair(config, files).repair(client, from, progress);
+    }
+  }
+
+  private static StorageEngine.Opened open(Plugins plugins, QuorateConfig config) {
+    try {
+      return plugins
+          .storage()
+          .open(config.dataDirectory(), config.group(), config.node(), plugins.backend().name());
+    } catch (StartException e) {
+      Matcher inUse = IN_USE.matcher(String.valueOf(e.getMessage()));
+      if (inUse.matches()) {
+        throw new StartException(
+            inUse.group(1) + ". Stop replica " + config.node() + " before you repair it", e);
+      }
+      throw e;
     }
   }
 

@@ -2,11 +2,6 @@
 
 package io.quorate.node;
 
-import com.google.inject.Guice;
-import com.google.inject.Injector;
-import com.google.inject.Key;
-import com.google.inject.Stage;
-import com.google.inject.TypeLiteral;
 import com.typesafe.config.Config;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -87,15 +82,10 @@ public final class RestorePlan {
     this.here = here;
     this.elsewhere = elsewhere;
     this.group = group;
-    Injector injector =
-        Guice.createInjector(
-            Stage.DEVELOPMENT,
-            new StrictModule(),
-            new QuorateStorage.BackendModule(group.plugins()));
-    this.backend = injector.getInstance(Backend.class);
-    this.storage = injector.getInstance(StorageEngine.class);
-    this.log =
-        injector.getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {})).orElse(null);
+    Plugins plugins = Plugins.of(group);
+    this.backend = plugins.backend();
+    this.storage = plugins.storage();
+    this.log = QuorateStorage.sharedLog(group).orElse(null);
   }
 
   static RestorePlan of(

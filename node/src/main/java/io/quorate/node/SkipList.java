@@ -17,7 +17,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The setting {@code quorate.state-machine.skip} in a configuration file. */
+/**
+ * The setting {@code quorate.state-machine.skip} in a configuration file.
+ *
+ * @hidden
+ */
 public final class SkipList {
   private static final String KEY = ConfigSource.ROOT + ".state-machine.skip";
 

@@ -2,8 +2,6 @@
 
 package io.quorate.node;
 
-import com.google.inject.Guice;
-import com.google.inject.Stage;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
@@ -18,7 +16,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reads commands from the log of a stopped replica, or from a bucket. Changes nothing. */
+/**
+ * Reads commands from the log of a stopped replica, or from a bucket. Changes nothing.
+ *
+ * @hidden
+ */
 public final class StoredCommands {
   /**
    * A summary of the log that was read.
@@ -51,9 +53,7 @@ public final class StoredCommands {
    */
   public static Summary inDirectory(
       Path directory, long from, long to, Consumer<LoggedCommand> commands) {
-    StorageEngine storage =
-        Guice.createInjector(Stage.PRODUCTION, new StrictModule(), ConfigReader.defaultStorage())
-            .getInstance(StorageEngine.class);
+    StorageEngine storage = Plugins.instance(StorageEngine.class, ConfigReader.defaultStorage());
     StoredCommands reader = new StoredCommands(from, to, commands);
     return reader.summary(storage.readLog(directory, reader::accept));
   }

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
  * Derives and compares the {@linkplain StateMachine#name() names} of state machines. Frameworks
  * implement interceptors with generated subclasses, whose names can change with every start of the
  * JVM, so those names must not identify stored data.
+ *
+ * @hidden
  */
 public final class StateMachineNames {
   /** The JVM appends an address to the name of a hidden class. */

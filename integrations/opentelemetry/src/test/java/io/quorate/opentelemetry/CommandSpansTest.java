@@ -30,9 +30,9 @@ import io.quorate.api.error.CommandFailed;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.session.Nonce;
+import io.quorate.node.ClientSettings;
 import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -168,7 +168,7 @@ final class CommandSpansTest {
     Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
     Receipt receipt;
     try (QuorateClient client =
-            QuorateClient.connect(group.clients(), ClientOptions.DEFAULT.withTracer(spans));
+            QuorateClient.connect(group.clients(), ClientSettings.DEFAULT.withTracer(spans));
         Session session = client.log().openSession().join();
         Scope scope = request.makeCurrent()) {
       receipt = session.submit(COMMAND).join();

@@ -14,6 +14,8 @@ import java.security.NoSuchAlgorithmException;
  *
  * <p>Every failure is an {@link UncheckedIOException}, so that whoever copies from here does not
  * take it for one of the place that it writes to.
+ *
+ * @hidden
  */
 public final class CheckedContent extends InputStream {
   private final String name;

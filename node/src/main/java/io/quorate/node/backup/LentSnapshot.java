@@ -20,6 +20,8 @@ import java.util.concurrent.ExecutionException;
  * The newest snapshot of a replica, as one stream; some pieces are on their way at a time. A piece
  * that does not come is asked for again for a while: connections are repaired by themselves. For
  * one thread.
+ *
+ * @hidden
  */
 public final class LentSnapshot extends InputStream {
   private static final int PIECES_AHEAD = 4;

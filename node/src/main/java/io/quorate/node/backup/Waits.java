@@ -10,7 +10,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits that an interrupt ends as IO: whoever interrupts a backup wants it to end. */
+/**
+ * Waits that an interrupt ends as IO: whoever interrupts a backup wants it to end.
+ *
+ * @hidden
+ */
 public final class Waits {
   private Waits() {}
 

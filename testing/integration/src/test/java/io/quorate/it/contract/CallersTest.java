@@ -16,9 +16,9 @@ import io.quorate.api.error.CommandFailed;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.it.process.Await;
 import io.quorate.it.process.FreePorts;
+import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import java.io.IOException;
@@ -157,7 +157,7 @@ class CallersTest {
 
   @Test
   void aClientOfOnesOwnIsClosedAlone() {
-    ReplicatedLog own = node.newClient(ClientOptions.DEFAULT);
+    ReplicatedLog own = node.newClient(ClientSettings.DEFAULT);
     assertThat(own.submitIdempotent(COMMAND).join().index()).isPositive();
     own.close();
     assertThatThrownBy(() -> own.submitIdempotent(COMMAND).join()).hasCauseInstanceOf(Closed.class);

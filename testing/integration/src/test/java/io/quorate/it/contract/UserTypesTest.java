@@ -14,9 +14,13 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.it.process.Await;
 import io.quorate.it.process.FreePorts;
 import io.quorate.node.ClientSettings;
+import io.quorate.node.GroupAdmin;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -27,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -90,6 +95,7 @@ class UserTypesTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // The released overloads must keep working.
   void settingsAndOptionsReachTheClient() {
     ClientSettings settings =
         ClientSettings.DEFAULT
@@ -153,6 +159,36 @@ class UserTypesTest {
         assertThat(each.healthy()).isTrue();
       }
     }
+  }
+
+  @Test
+  void membersCanBeChangedWithApiTypes() throws IOException {
+    NodeId n2 = NodeId.of("n2");
+    Endpoint address = Endpoint.parse("127.0.0.1:" + FreePorts.one());
+    Endpoint moved = Endpoint.parse("127.0.0.1:" + FreePorts.one());
+    node.log().openSession().join().close();
+    try (QuorateClient client = QuorateClient.connect(List.of(node.address()))) {
+      GroupAdmin admin = client.admin().forced();
+      admin.addLearner(N1, n2, address).join();
+      awaitMember(client, n2, new Member(n2, Part.LEARNER, address.toString()));
+      admin.move(N1, n2, moved).join();
+      awaitMember(client, n2, new Member(n2, Part.LEARNER, moved.toString()));
+      admin.remove(N1, n2).join();
+      awaitMember(client, n2, null);
+      admin.addVoter(N1, n2, address).join();
+      awaitMember(client, n2, new Member(n2, Part.JOINING, address.toString()));
+      admin.remove(N1, n2).join();
+      awaitMember(client, n2, null);
+      admin.replace(N1, N1, n2, address).join();
+      awaitMember(client, n2, new Member(n2, Part.JOINING, address.toString(), N1));
+      assertThat(admin.voters(N1).join()).containsExactly(N1);
+    }
+  }
+
+  private static void awaitMember(QuorateClient client, NodeId id, Member expected) {
+    Await.until(
+        () -> Objects.equals(client.group(N1).join().configuration().member(id), expected),
+        () -> id + " is not " + expected);
   }
 
   @Test

@@ -5,7 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.client.ClientOptions;
+import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import java.io.File;
@@ -36,13 +36,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LargeBackupTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int OUTSTANDING = 16;
-  private static final ClientOptions PATIENT =
-      new ClientOptions(
-          Duration.ofMinutes(3),
-          Duration.ofSeconds(1),
-          Duration.ofMillis(2),
-          Duration.ofMillis(100),
-          1024);
+  private static final ClientSettings PATIENT =
+      ClientSettings.DEFAULT
+          .withTimeout(Duration.ofMinutes(3))
+          .withAttemptTimeout(Duration.ofSeconds(1))
+          .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
   @TempDir private Path folder;
 

@@ -8,12 +8,11 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.core.group.ChangeRequest;
-import io.quorate.core.group.MemberChange;
 import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
 import io.quorate.rocksdb.RocksState;
 import io.quorate.rocksdb.RocksStateMachine;
 import java.io.IOException;
@@ -199,8 +198,7 @@ class LargeStateTest {
     long begun = System.nanoTime();
     try (QuorateClient client = QuorateClient.connect(group.clients());
         Replica second = Replica.start(group.joining(node.value(), address), new Noise(node))) {
-      MemberChange add = new MemberChange.Add(node, address, true);
-      client.changeMembers(NodeId.of("n1"), new ChangeRequest(add, null, true)).join();
+      client.admin().forced().addLearner(NodeId.of("n1"), node, Endpoint.parse(address)).join();
       awaitCopy(second, alone, begun);
     }
   }

@@ -4,7 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.core.client.ClientOptions;
+import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
@@ -70,13 +70,11 @@ class ReplacedS3ReplicasTest {
 
   private void replace(Path config) {
     String unused = start(config, 1).awaitReady();
-    ClientOptions patient =
-        new ClientOptions(
-            Await.PATIENCE,
-            Duration.ofSeconds(1),
-            Duration.ofMillis(2),
-            Duration.ofMillis(100),
-            1024);
+    ClientSettings patient =
+        ClientSettings.DEFAULT
+            .withTimeout(Await.PATIENCE)
+            .withAttemptTimeout(Duration.ofSeconds(1))
+            .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
     try (QuorateClient client = QuorateClient.connect(List.of(address(1)), patient)) {
       Set<Long> sums = ConcurrentHashMap.newKeySet();
       Traffic increments =

@@ -4,8 +4,8 @@ package io.quorate.it.process;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
@@ -27,13 +27,11 @@ final class ReplicaGroup implements AutoCloseable {
   /** Biggest command that the group takes: small, so that a test can exceed it. */
   static final int COMMAND_BYTES_MAX = 64 << 10;
 
-  private static final ClientOptions PATIENT =
-      new ClientOptions(
-          Await.PATIENCE,
-          Duration.ofSeconds(1),
-          Duration.ofMillis(2),
-          Duration.ofMillis(100),
-          1024);
+  private static final ClientSettings PATIENT =
+      ClientSettings.DEFAULT
+          .withTimeout(Await.PATIENCE)
+          .withAttemptTimeout(Duration.ofSeconds(1))
+          .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
   private final Path folder;
   private final List<String> nodes;

@@ -1,0 +1,24 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.api.effect;
+
+import java.time.Duration;
+
+/**
+ * An effect that has not completed, at the time when it was looked up.
+ *
+ * @param id identifies the effect within its group, for example {@code 4711.0}
+ * @param age the time since it was emitted
+ * @param failures the number of failed attempts since it was emitted or retried by an operator
+ * @param delay the time until the next attempt is due; zero if it is due already
+ * @param dead whether it is a dead letter, which is attempted again only on request
+ * @param lastFailure why the last attempt failed; empty if none did
+ */
+public record PendingEffect(
+    String id,
+    Effect effect,
+    Duration age,
+    int failures,
+    Duration delay,
+    boolean dead,
+    String lastFailure) {}

@@ -1,0 +1,174 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.effect.PendingEffect;
+import io.quorate.core.client.LogClient;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.outbox.EffectPage;
+import io.quorate.core.outbox.Origin;
+import io.quorate.core.outbox.Settlement;
+import io.quorate.core.outbox.WaitingEffect;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.version.UpgradeRequest;
+import io.quorate.node.config.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Administers the members, effects and state machine version of a group. Obtain it from {@link
+ * QuorateClient#admin}. It is thread-safe.
+ *
+ * <p>A membership change is sent once, to the given leader, and fails with {@link
+ * io.quorate.api.error.NotLeader} if that replica does not lead. It completes when the request is
+ * in the log. A new member votes only after it has caught up, which {@link #voters} shows. Requests
+ * about effects and versions find the leader themselves. A malformed effect id causes an {@link
+ * IllegalArgumentException}.
+ */
+public final class GroupAdmin {
+  /** The active version before and after an upgrade. They are equal if nothing had to change. */
+  public record VersionChange(int from, int to) {}
+
+  private final QuorateClient client;
+  private final LogClient log;
+  private final boolean force;
+
+  GroupAdmin(QuorateClient client, LogClient log, boolean force) {
+    this.client = client;
+    this.log = log;
+    this.force = force;
+  }
+
+  /**
+   * Returns a view that changes members even if the group may lose its quorum, and upgrades even if
+   * the version of a voter is unknown.
+   */
+  public GroupAdmin forced() {
+    return new GroupAdmin(client, log, true);
+  }
+
+  /** Returns the voters of the last committed configuration that a replica knows. */
+  public CompletableFuture<List<NodeId>> voters(NodeId replica) {
+    return client.group(replica).thenApply(view -> view.configuration().voters());
+  }
+
+  /** Adds a replica that votes once it has caught up. */
+  public CompletableFuture<Void> addVoter(NodeId leader, NodeId node, Endpoint address) {
+    return change(leader, new MemberChange.Add(node, address.toString(), false));
+  }
+
+  /** Adds a replica that receives the log but does not vote. */
+  public CompletableFuture<Void> addLearner(NodeId leader, NodeId node, Endpoint address) {
+    return change(leader, new MemberChange.Add(node, address.toString(), true));
+  }
+
+  /** Adds {@code node}, which takes over the vote of {@code old} once it has caught up. */
+  public CompletableFuture<Void> replace(NodeId leader, NodeId old, NodeId node, Endpoint address) {
+    return change(leader, new MemberChange.Replace(old, node, address.toString()));
+  }
+
+  /** Removes a voter or learner. */
+  public CompletableFuture<Void> remove(NodeId leader, NodeId node) {
+    return change(leader, new MemberChange.Remove(node));
+  }
+
+  /** Changes the address of a member. */
+  public CompletableFuture<Void> move(NodeId leader, NodeId node, Endpoint address) {
+    return change(leader, new MemberChange.Move(node, address.toString()));
+  }
+
+  private CompletableFuture<Void> change(NodeId leader, MemberChange change) {
+    return client.changeMembers(leader, new ChangeRequest(change, null, force));
+  }
+
+  /**
+   * Activates a version of the state machine, which cannot be undone. The request is retried until
+   * the client's timeout. Repeating it is harmless.
+   *
+   * @param version 0 for the highest version that any voter supports
+   * @return a future that fails with {@link io.quorate.api.error.ReadRefused} if a voter does not
+   *     support the version, or a higher one is active. After a timeout the version may be active
+   *     nevertheless
+   */
+  public CompletableFuture<VersionChange> upgrade(int version) {
+    return send(new UpgradeRequest(version, force, false));
+  }
+
+  /** Returns what {@link #upgrade} would, but changes nothing. */
+  public CompletableFuture<VersionChange> checkUpgrade(int version) {
+    return send(new UpgradeRequest(version, force, true));
+  }
+
+  private CompletableFuture<VersionChange> send(UpgradeRequest request) {
+    return log.ask(Gateway.Subject.UPGRADE, request.encode())
+        .thenApply(UpgradeRequest.Result::decode)
+        .thenApply(result -> new VersionChange(result.from(), result.to()));
+  }
+
+  /** Lists all pending effects, oldest first. A long list is read in pages, not atomically. */
+  public CompletableFuture<List<PendingEffect>> effects() {
+    return collect(new Origin(0, 0), false, new ArrayList<>());
+  }
+
+  /** Lists only the dead letters among the {@link #effects}. */
+  public CompletableFuture<List<PendingEffect>> deadLetters() {
+    return collect(new Origin(0, 0), true, new ArrayList<>());
+  }
+
+  /** Looks up an effect. The result is empty if the effect is not pending. */
+  public CompletableFuture<Optional<PendingEffect>> effect(String id) {
+    Origin origin = Origin.parse(id);
+    Origin previous =
+        origin.ordinal() > 0
+            ? new Origin(origin.index(), origin.ordinal() - 1)
+            : new Origin(origin.index() - 1, Integer.MAX_VALUE);
+    return page(previous, false)
+        .thenApply(page ->
+            page.effects().stream()
+                .filter(effect -> effect.origin().equals(origin))
+                .map(effect -> describe(effect, page.timeNanos()))
+                .findFirst());
+  }
+
+  /** Resets an effect's failure count and makes it due. Returns false if it is not pending. */
+  public CompletableFuture<Boolean> retryEffect(String id) {
+    return log.settle(new Settlement.Again(Origin.parse(id)));
+  }
+
+  /** Discards an effect. Returns false if it is not pending. */
+  public CompletableFuture<Boolean> dropEffect(String id) {
+    return log.settle(new Settlement.Dropped(Origin.parse(id)));
+  }
+
+  CompletableFuture<EffectPage> page(Origin after, boolean deadOnly) {
+    return log.ask(Gateway.Subject.EFFECTS, new EffectPage.Query(after, deadOnly).encode())
+        .thenApply(EffectPage::decode);
+  }
+
+  private CompletableFuture<List<PendingEffect>> collect(
+      Origin after, boolean deadOnly, List<PendingEffect> found) {
+    return page(after, deadOnly)
+        .thenCompose(page -> {
+          page.effects().forEach(effect -> found.add(describe(effect, page.timeNanos())));
+          return page.more() && !page.effects().isEmpty()
+              ? collect(page.effects().getLast().origin(), deadOnly, found)
+              : CompletableFuture.completedFuture(found);
+        });
+  }
+
+  private static PendingEffect describe(WaitingEffect effect, long nowNanos) {
+    return new PendingEffect(
+        effect.origin().toString(),
+        effect.effect(),
+        Duration.ofNanos(Math.max(0, nowNanos - effect.emittedNanos())),
+        effect.failures(),
+        Duration.ofNanos(Math.max(0, effect.notBeforeNanos() - nowNanos)),
+        effect.dead(),
+        effect.trouble());
+  }
+}
