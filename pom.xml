@@ -829,9 +829,58 @@
               <!-- Not every public method needs a sentence, but what is written must be right. -->
               <doclint>all,-missing</doclint>
               <sourcepath>${project.basedir}/src/main/java:${project.build.directory}/generated-sources/protobuf</sourcepath>
-              <subpackages>io.quorate</subpackages>
-              <!-- What protoc made is nobody's to call. -->
-              <excludePackageNames>*.proto:*.proto.*</excludePackageNames>
+              <!-- The packages that are marked API or SPI. PublishedArtifactsTest checks the list. -->
+              <sourceFileIncludes>
+                <sourceFileInclude>io/quorate/api/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/api/effect/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/api/error/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/api/statemachine/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/api/typed/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/api/watch/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/greeting/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/group/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/log/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/metrics/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/port/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/protocol/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/session/Nonce.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/micrometer/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/node/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/node/backup/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/node/config/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/node/effect/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/node/plugin/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/opentelemetry/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/paxos/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/paxos/guice/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/raft/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/raft/guice/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/rocksdb/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/s3/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/s3/aws/effect/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/s3/guice/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/check/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/clock/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/cluster/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/contract/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/disk/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/fault/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/machine/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/memory/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/mutant/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/net/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/objectstore/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/oracle/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/outside/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/rule/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/scenario/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/trace/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/workload/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/world/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/vsr/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/vsr/guice/*.java</sourceFileInclude>
+              </sourceFileIncludes>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
             </configuration>

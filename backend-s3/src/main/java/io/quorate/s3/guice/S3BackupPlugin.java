@@ -10,7 +10,11 @@ import io.quorate.s3.aws.BucketAccess;
 import io.quorate.s3.backup.BucketBackups;
 import io.quorate.s3.storage.StorePlace;
 
-/** Backups at {@code s3://bucket/prefix}, whatever the backend of their groups. */
+/**
+ * Backups at {@code s3://bucket/prefix}, whatever the backend of their groups.
+ *
+ * @hidden
+ */
 public final class S3BackupPlugin implements BackupPlugin {
   @Override
   public String scheme() {

@@ -18,7 +18,11 @@ import io.quorate.s3.storage.StorePlace;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Reads the section {@code quorate.s3}. */
+/**
+ * Reads the section {@code quorate.s3}.
+ *
+ * @hidden
+ */
 public final class S3Plugin implements BackendPlugin {
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofHours(1);

@@ -5,8 +5,7 @@ package io.quorate.core.session;
 import java.util.HexFormat;
 
 /**
- * What a client draws at random to name its opening of a session, so that a repeated opening finds
- * the session of the first.
+ * SPI: A random number with which a client opens a session, so that a retry finds the same session.
  */
 public record Nonce(long high, long low) implements Comparable<Nonce> {
 

@@ -8,7 +8,11 @@ import io.quorate.disk.LogOptions;
 import io.quorate.disk.files.LogFiles;
 import java.nio.file.Path;
 
-/** Keeps logs in RocksDB. */
+/**
+ * Keeps logs in RocksDB.
+ *
+ * @hidden
+ */
 public final class RocksEngine implements LogEngine {
   @Override
   public LogKind kind() {

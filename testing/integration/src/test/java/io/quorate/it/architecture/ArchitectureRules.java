@@ -12,6 +12,9 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The dependency rules, for whatever tree of packages hangs below a root: the product's own, or
@@ -162,6 +166,45 @@ final class ArchitectureRules {
                 "leave no language to the machine", ArchitectureRules::dependsOnTheLanguage))
         .as("A6: nothing depends on the machine's language")
         .allowEmptyShould(true);
+  }
+
+  /** A7: the signatures of API types contain no internal type, except in deprecated members. */
+  ArchRule apiExposesNoInternalTypes(ApiBoundary boundary) {
+    return classes()
+        .that(described("are API", boundary::isApi))
+        .should(
+            new ArchCondition<>("expose only API and SPI types") {
+              @Override
+              public void check(JavaClass type, ConditionEvents events) {
+                Stream.of(
+                        type.getSuperclass().stream(),
+                        type.getInterfaces().stream(),
+                        type.getTypeParameters().stream())
+                    .<JavaType>flatMap(types -> types)
+                    .forEach(each -> check(type.getName(), each.getAllInvolvedRawTypes(), events));
+                for (JavaMember member : type.getMembers()) {
+                  if (ApiBoundary.isAccessible(member)
+                      && !member.isAnnotatedWith(Deprecated.class)) {
+                    check(member.getFullName(), member.getAllInvolvedRawTypes(), events);
+                    if (member instanceof JavaCodeUnit code) {
+                      check(code.getFullName(), code.getExceptionTypes(), events);
+                    }
+                  }
+                }
+              }
+
+              private void check(String place, Iterable<JavaClass> types, ConditionEvents events) {
+                for (JavaClass type : types) {
+                  if (isAtOrBelow(type.getPackageName(), root)
+                      && !boundary.isApi(type)
+                      && !boundary.isSpi(type)) {
+                    events.add(
+                        SimpleConditionEvent.violated(type, place + " exposes " + type.getName()));
+                  }
+                }
+              }
+            })
+        .as("A7: API signatures contain no internal types");
   }
 
   private ArchRule library(String library, String... homes) {

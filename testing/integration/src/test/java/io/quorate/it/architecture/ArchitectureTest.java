@@ -72,6 +72,11 @@ final class ArchitectureTest {
     void a6NothingDependsOnTheLanguage() {
       rules.nothingDependsOnTheLanguage().check(CLASSES);
     }
+
+    @Test
+    void a7ApiExposesNoInternalTypes() throws IOException {
+      rules.apiExposesNoInternalTypes(ApiBoundary.ofProduct()).check(CLASSES);
+    }
   }
 
   @Nested
@@ -150,15 +155,18 @@ final class ArchitectureTest {
       write(root, "m/src/main/java/bare/A.java", "package bare;");
       write(
           root, "m/src/main/java/unmarked/package-info.java", "/** For this. */ package unmarked;");
-      write(root, "m/src/main/java/mute/package-info.java", "@NullMarked package mute;");
+      write(
+          root,
+          "m/src/main/java/mute/package-info.java",
+          "/** No mark. */ @NullMarked package mute;");
       write(
           root,
           "m/src/main/java/good/package-info.java",
-          "/** For this. */ @NullMarked package good;");
+          "/** Internal: For this. */ @NullMarked package good;");
       assertThat(PackageInfos.faults(root, List.of(root.resolve("m"))))
           .containsExactly(
               "m/src/main/java/bare: no package-info.java",
-              "m/src/main/java/mute: purpose not documented",
+              "m/src/main/java/mute: Javadoc must start with API:, SPI: or Internal:",
               "m/src/main/java/unmarked: not @NullMarked");
     }
 
@@ -183,6 +191,18 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("NumberFormat.getInstance"))
           .anyMatch(line -> line.contains("DateTimeFormatter.ofPattern"))
           .allMatch(line -> line.contains(".core.log.Offender"));
+    }
+
+    @Test
+    void a7IsCaught() throws IOException {
+      ApiBoundary boundary =
+          ApiBoundary.read(List.of(SourceTree.root().resolve("testing/integration/src/test/java")));
+      assertThat(violations("a7", rules -> rules.apiExposesNoInternalTypes(boundary)))
+          .map(line -> line.replace(FIXTURES + "a7.", ""))
+          .containsExactlyInAnyOrder(
+              "api.Offender exposes core.Engine",
+              "api.Offender.engines() exposes core.Engine",
+              "api.Offender.fail() exposes api.Hidden");
     }
 
     private static List<String> violations(

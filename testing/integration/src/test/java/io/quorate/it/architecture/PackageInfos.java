@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A4, third part, on sources: every package says what it is for and is null-marked. */
+/** A4, third part, on sources: every package is null-marked, and is API, SPI or internal. */
 final class PackageInfos {
   private PackageInfos() {}
 
@@ -25,7 +25,7 @@ final class PackageInfos {
         .toList();
   }
 
-  private static Stream<Path> packages(Path sources) {
+  static Stream<Path> packages(Path sources) {
     try (Stream<Path> files = Files.walk(sources)) {
       return files
           .filter(file -> file.toString().endsWith(".java"))
@@ -48,7 +48,9 @@ final class PackageInfos {
       if (!text.contains("@NullMarked")) {
         return Stream.of(folder + ": not @NullMarked");
       }
-      return text.contains("/**") ? Stream.empty() : Stream.of(folder + ": purpose not documented");
+      return ApiBoundary.MARK.matcher(text).find()
+          ? Stream.empty()
+          : Stream.of(folder + ": Javadoc must start with API:, SPI: or Internal:");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -50,6 +50,34 @@ final class PublishedArtifactsTest {
         .isEqualTo(all(ROOT.resolve("pom.xml"), "version").get(0));
   }
 
+  @Test
+  void theJavadocIncludesExactlyTheApiAndSpiPackages() throws IOException {
+    ApiBoundary boundary = ApiBoundary.ofProduct();
+    List<String> published = new ArrayList<>(boundary.apiPackages());
+    published.addAll(boundary.spi());
+    assertThat(all(ROOT.resolve("pom.xml"), "sourceFileInclude"))
+        .map(include -> include.replaceFirst("(/\\*)?\\.java", "").replace('/', '.'))
+        .containsExactlyInAnyOrderElementsOf(published);
+  }
+
+  /** The module path refuses two jars with the same module name or a common package. */
+  @Test
+  void modulesHaveStableNamesAndShareNoPackage() throws IOException {
+    List<String> names = new ArrayList<>();
+    List<Path> packages = new ArrayList<>();
+    for (Path module : SourceTree.modules()) {
+      Path sources = module.resolve("src/main/java");
+      if (!PROGRAMS.contains(all(module.resolve("pom.xml"), "name").getFirst())) {
+        names.add(all(module.resolve("pom.xml"), "module.name").getFirst());
+        PackageInfos.packages(sources).map(sources::relativize).forEach(packages::add);
+      }
+    }
+    assertThat(packages).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(names).doesNotHaveDuplicates();
+    assertThat(Files.readString(ROOT.resolve("docs/packaging.md")))
+        .contains(names.stream().map(name -> "`" + name + "` |").toList());
+  }
+
   /** Maven Central refuses others. */
   @Test
   void everyModuleHasANameAndADescription() throws IOException {

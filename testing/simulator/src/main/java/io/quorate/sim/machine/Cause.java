@@ -2,7 +2,11 @@
 
 package io.quorate.sim.machine;
 
-/** The usual reasons why replicas of a state machine come apart. */
+/**
+ * The usual reasons why replicas of a state machine come apart.
+ *
+ * @hidden
+ */
 public enum Cause {
   /** Differs between two times of one run, but not at one time. */
   CLOCK("it reads a clock; take the time from context.time()"),

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects a state machine whose commands all throw. Replicas agree on exceptions, so no other check
  * sees this. It spans all seeds, because a run with few commands may happen to have no success.
+ *
+ * @hidden
  */
 public final class FailedCommands {
   private static final int CONCLUSIVE_FAILURES = 100;

@@ -7,5 +7,6 @@ package io.quorate.sim.machine;
  *
  * @param cause the likely reason
  * @param what was seen
+ * @hidden
  */
 public record Finding(Cause cause, String what) {}

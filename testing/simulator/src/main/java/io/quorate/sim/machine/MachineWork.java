@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state machine of somebody's own, and its clients. The state machine itself is the model: one
  * that applies all commands in their order says what every answer had to be.
+ *
+ * @hidden
  */
 public final class MachineWork<M extends StateMachine, C, Q> implements Work {
   private static final int TOLD_MAX = 12;

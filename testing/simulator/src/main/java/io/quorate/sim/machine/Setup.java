@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param receivers who does what effects ask for, by their type; the answer may be null
  * @param audit whether to examine every run, and not only those that failed
  * @param upgrade the new code to deploy during each run; null for none
+ * @hidden
  */
 public record Setup<M extends StateMachine, C, Q>(
     Supplier<? extends M> kind,

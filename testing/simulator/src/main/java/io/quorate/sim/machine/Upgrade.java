@@ -8,7 +8,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The two versions of a state machine in a simulated deployment. */
+/**
+ * The two versions of a state machine in a simulated deployment.
+ *
+ * @hidden
+ */
 public final class Upgrade {
   private final Supplier<? extends StateMachine> oldCode;
   private final Supplier<? extends StateMachine> newCode;

@@ -15,6 +15,7 @@ import java.util.function.Function;
  * @param command of a command
  * @param result of a result
  * @param query of a query
+ * @hidden
  */
 public record Words(
     Function<byte[], String> command,

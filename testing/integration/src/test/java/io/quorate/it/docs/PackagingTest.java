@@ -1,0 +1,126 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.primitives.Bytes;
+import io.quorate.it.process.FreePorts;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the README's program on the module path and from one merged jar, without Maven. */
+@Tag("full")
+final class PackagingTest {
+  private static final String PAGE = "docs/packaging.md";
+
+  /** Selects the program's third-party dependencies from the class path of the tests. */
+  private static final Pattern LIBRARY =
+      Pattern.compile(
+          "/(io/grpc|io/perfmark|com/google|com/typesafe|jakarta/inject|aopalliance|org/jctools|slf4j-api)/");
+
+  @TempDir private Path directory;
+  private final List<String> jars = new ArrayList<>();
+
+  @BeforeEach
+  void buildJars() throws Exception {
+    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(LIBRARY.asPredicate())
+        .forEach(jars::add);
+    for (String name : List.of("api", "core", "node", "raft", "grpc", "disk")) {
+      String module = "io.quorate." + name;
+      Class<?> info = Class.forName(module + ".package-info");
+      Path built = Path.of(info.getProtectionDomain().getCodeSource().getLocation().toURI());
+      // Before Maven's package phase there are only directories.
+      jars.add(Files.isDirectory(built) ? jar(module, built) : built.toString());
+    }
+    String program =
+        Documents.codeBlock("README.md", "class Accounts").replace(":7301", ":" + FreePorts.one());
+    Path source =
+        Files.writeString(directory.resolve("Accounts.java"), "package example;" + program);
+    Path descriptor =
+        Files.writeString(
+            directory.resolve("module-info.java"), Documents.codeBlock(PAGE, "requires"));
+    Path classes = directory.resolve("classes");
+    tool("javac", "-p", String.join(File.pathSeparator, jars), "-d", classes, source, descriptor);
+    jars.add(jar("example", classes));
+  }
+
+  @Test
+  void runsOnTheModulePath() throws Exception {
+    String[] command = Documents.codeBlock(PAGE, "java -p ").strip().split(" ");
+    command[2] = String.join(File.pathSeparator, jars);
+
+    assertThat(run(command)).contains("ann has -200, ben 200");
+  }
+
+  @Test
+  void runsFromOneJarWithMergedServiceFiles() throws Exception {
+    Map<String, byte[]> files = new TreeMap<>();
+    for (String jar : jars) {
+      try (ZipFile zip = new ZipFile(jar)) {
+        for (ZipEntry entry : zip.stream().filter(each -> !each.isDirectory()).toList()) {
+          boolean service = entry.getName().startsWith("META-INF/services/");
+          files.merge(
+              entry.getName(),
+              zip.getInputStream(entry).readAllBytes(),
+              (first, next) -> service ? Bytes.concat(first, new byte[] {'\n'}, next) : first);
+        }
+      }
+    }
+    try (var out = new ZipOutputStream(Files.newOutputStream(directory.resolve("all.jar")))) {
+      out.setLevel(0);
+      for (var file : files.entrySet()) {
+        out.putNextEntry(new ZipEntry(file.getKey()));
+        out.write(file.getValue());
+      }
+    }
+
+    assertThat(run("java", "-cp", "all.jar", "example.Accounts")).contains("ann has -200, ben 200");
+  }
+
+  private String jar(String module, Path classes) {
+    Path jar = directory.resolve(module + ".jar");
+    tool("jar", "c0f", jar, "-C", classes, ".");
+    return jar.toString();
+  }
+
+  private static void tool(String name, Object... arguments) {
+    String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
+    assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, words))
+        .isZero();
+  }
+
+  private String run(String... command) throws Exception {
+    command[0] = Path.of(System.getProperty("java.home"), "bin", command[0]).toString();
+    Path output = directory.resolve("output");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("the program exits").isTrue();
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
