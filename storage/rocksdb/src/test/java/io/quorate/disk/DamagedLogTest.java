@@ -33,8 +33,9 @@ import org.rocksdb.RocksDBException;
 
 /** Bytes flipped, cut off and lost in real files, and what the store makes of them. */
 final class DamagedLogTest extends LogScene {
-  DamagedLogTest() {
-    super(LogKind.ROCKSDB);
+  @Override
+  LogKind kind() {
+    return LogKind.ROCKSDB;
   }
 
   private Path writeAheadLog() throws IOException {
@@ -70,7 +71,7 @@ final class DamagedLogTest extends LogScene {
   @Test
   void aFlippedBitInTheMiddleIsNoticedWithAnOldMarker() throws IOException {
     Path left;
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
       byte[] old = Files.readAllBytes(path.resolve("marker"));
@@ -110,14 +111,14 @@ final class DamagedLogTest extends LogScene {
 
   /** Entries of some kilobytes in table files of their own; nothing is left in the memtables. */
   private void writeTableFiles() throws IOException {
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       for (int i = 0; i < 300; i++) {
         storage.log().write(List.of(log.append(List.of(log.random(1, 2000)))));
       }
     }
     // Opening moves everything from the write-ahead log into table files.
-    Disks.open(path).close();
+    Disks.open(path, LogKind.ROCKSDB).close();
   }
 
   private void flipInTableFile(byte[] bytes, int offset) throws IOException {
@@ -148,7 +149,7 @@ final class DamagedLogTest extends LogScene {
   @Test
   void damageInATableFileIsFoundOnReading() throws IOException {
     writeTableFiles();
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       flipInTableFile(log.entry(150).frame(), 500);
       DamagedEntries damage =
@@ -172,7 +173,7 @@ final class DamagedLogTest extends LogScene {
       flipInTableFile(log.entry(slot).frame(), 500);
     }
     List<FaultySlot> found;
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       DurableState state = storage.log().recover(null, 1 << 20);
       found = state.faulty();
       assertThat(found).contains(faulty(1), faulty(150), faulty(151), faulty(300));
@@ -186,7 +187,7 @@ final class DamagedLogTest extends LogScene {
       storage.log().write(List.of(log.append(log.random(1, 100, 2000))));
     }
     assertThat(recoveredFaulty()).isEqualTo(found);
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
       // Flushes and compactions around the damaged files do not touch them.
@@ -196,7 +197,7 @@ final class DamagedLogTest extends LogScene {
       assertThat(storage.log().read(1, 600, Integer.MAX_VALUE)).hasSize(600);
     }
     assertThat(reopen()).isEqualTo(new Found(600, true, null));
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(log.write(null, 0, log.baseAt(310), List.of())));
     }
@@ -210,7 +211,7 @@ final class DamagedLogTest extends LogScene {
       flipCopyOfHeader(slot);
     }
     List<FaultySlot> found = recoveredFaulty();
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
       for (int i = 0; i < 200; i++) {
@@ -246,7 +247,7 @@ final class DamagedLogTest extends LogScene {
     assertThat(LogInspector.inspect(path, new InspectionText(new PrintWriter(new StringWriter()))))
         .isEqualTo(new LogInspector.Verdict(true, "sound: slots 1 to 300"));
     assertThat(reopen().entries()).isEqualTo(300);
-    Disks.open(path).close();
+    Disks.open(path, LogKind.ROCKSDB).close();
     flipInTableFile(Arrays.copyOfRange(log.entry(150).frame(), 200, 2000), 500);
     assertThat(recoveredFaulty()).contains(faulty(150));
   }
@@ -278,7 +279,7 @@ final class DamagedLogTest extends LogScene {
   void remainsOfAnOverwrittenLogAreNeitherEntriesNorEvidence() throws IOException {
     byte[] old;
     Path left;
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       do {
         old = Files.readAllBytes(path.resolve("marker"));

@@ -3,9 +3,12 @@
 package io.quorate.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
+import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +27,7 @@ final class RocksFilesTest {
 
   @Test
   void aTruncatedBeginningGivesItsFilesBackAndNothingIsRewritten() {
-    try (DiskStorage storage = Disks.open(temporary)) {
+    try (DiskStorage storage = Disks.open(temporary, LogKind.ROCKSDB)) {
       DurableLog store = storage.log();
       store.recover(null, 1);
       for (int i = 0; i < 500; i++) {
@@ -50,7 +53,7 @@ final class RocksFilesTest {
       assertThat(statistics.get("compaction.L6.MovedGB")).isNotEqualTo("0.000000");
       assertThat(statistics).containsEntry("compaction.L6.WriteGB", "0.000000");
     }
-    try (DiskStorage storage = Disks.open(temporary)) {
+    try (DiskStorage storage = Disks.open(temporary, LogKind.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.tail()).hasSize(21);
       assertThat(state.base()).isEqualTo(log.base());
@@ -64,7 +67,7 @@ final class RocksFilesTest {
   @Test
   void whatIsReadWhenTheLogIsOpenedIsWrittenToNewFiles() throws IOException {
     Path left;
-    try (DiskStorage storage = Disks.open(temporary)) {
+    try (DiskStorage storage = Disks.open(temporary, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       for (int i = 0; i < 10; i++) {
         storage.log().write(List.of(log.append(log.random(1, 1, 900))));
@@ -78,19 +81,60 @@ final class RocksFilesTest {
             .toList());
     assertThat(found).hasSizeGreaterThan(1);
     Path lost;
-    try (DiskStorage storage = Disks.open(left)) {
+    try (DiskStorage storage = Disks.open(left, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       lost = Disks.copy(left);
     }
     for (Path file : found) {
       Files.deleteIfExists(lost.resolve(left.relativize(file)));
     }
-    try (DiskStorage storage = Disks.open(lost)) {
+    try (DiskStorage storage = Disks.open(lost, LogKind.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.tail()).hasSize(10);
       assertThat(state.headCertain()).isTrue();
     }
     Disks.delete(left);
     Disks.delete(lost);
+  }
+
+  @Test
+  void aCrashAfterTheRepairDoesNotHideALostTailInRocksDb() throws IOException {
+    InterruptedRecoveryTest.crashAfterTheRepair(LogKind.ROCKSDB);
+  }
+
+  @Test
+  void aLogInRocksDbRefusesEarlyAndOpensAgain() throws IOException {
+    FullDiskTest.run(temporary, FillDisk.class);
+  }
+
+  /** Runs in a child process on a small disk. */
+  static final class FillDisk {
+    public static void main(String[] arguments) throws IOException {
+      Path disk = Path.of(arguments[0]);
+      LogFixture log = LogFixture.empty();
+      try (DiskStorage storage = FullDiskTest.open(disk, LogKind.ROCKSDB)) {
+        storage.log().recover(null, 1);
+        assertThat(FullDiskTest.writeWhileThereIsRoom(storage.log(), log)).isGreaterThan(30);
+        for (int term = 1; term <= 100; term++) {
+          FullDiskTest.vote(storage.log(), log, term);
+        }
+      }
+      try (DiskStorage storage = FullDiskTest.open(disk, LogKind.ROCKSDB)) {
+        DurableState found = storage.log().recover(null, 1);
+        assertThat(found.hardState()).containsExactly(100);
+        assertThat(found.head().slot()).isEqualTo(log.lastSlot());
+        FullDiskTest.vote(storage.log(), log, 101);
+
+        FullDiskTest.fill(disk);
+        DurableWrite large = log.append(List.of(log.random(1, 2 << 20)));
+        for (int i = 0; i < 2; i++) {
+          assertThatThrownBy(() -> storage.log().write(List.of(large)))
+              .isInstanceOf(NoSpace.class)
+              .hasMessageContaining("free some space on the disk and restart");
+        }
+        assertThat(storage.log().read(1, 1, 1)).hasSize(1);
+      }
+      System.out.println("done");
+    }
   }
 }

@@ -26,12 +26,7 @@ final class InterruptedRecoveryTest {
     crashAfterTheRepair(LogKind.SEGMENTS);
   }
 
-  @Test
-  void aCrashAfterTheRepairDoesNotHideALostTailInRocksDb() throws IOException {
-    crashAfterTheRepair(LogKind.ROCKSDB);
-  }
-
-  private static void crashAfterTheRepair(LogKind kind) throws IOException {
+  static void crashAfterTheRepair(LogKind kind) throws IOException {
     Path path = Disks.fresh();
     try (LogDisk disk = new Disks.Log(path, kind)) {
       LogFixture log = LogFixture.empty();

@@ -29,10 +29,6 @@ import org.junit.jupiter.api.Test;
 /** What is particular to segment files: damage to their groups, and files that come and go. */
 final class DamagedSegmentsTest extends LogScene {
 
-  DamagedSegmentsTest() {
-    super(LogKind.SEGMENTS);
-  }
-
   private Path logFolder() {
     return path.resolve("log");
   }
@@ -317,38 +313,6 @@ final class DamagedSegmentsTest extends LogScene {
     append(next.slot(), 300);
     writeHardState(300);
     assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(300, true, 300));
-  }
-
-  @Test
-  void theOtherKindOfLogIsRefused() throws IOException {
-    writeGroupsAndDie(3, 10);
-    assertThatThrownBy(() -> Disks.open(path, LogKind.ROCKSDB))
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining(
-            "was made with disk.log = segments, the configuration says rocksdb, which cannot"
-                + " read it: put back disk.log = segments");
-    assertThat(reopen().entries()).isEqualTo(3);
-    Path other = Disks.fresh();
-    Disks.open(other, LogKind.ROCKSDB).close();
-    assertThatThrownBy(() -> Disks.open(other, LogKind.SEGMENTS))
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("was made with disk.log = rocksdb");
-    Disks.delete(other);
-  }
-
-  @Test
-  void unlessItIsSaidALogStaysWhatItIsAndANewOneIsOfSegments() throws IOException {
-    for (LogKind kind : LogKind.values()) {
-      Path there = Disks.fresh();
-      Disks.open(there, kind).close();
-      DiskStorage.open(there, Disks.GROUP, Disks.NODE, Disks.SMALL).close();
-      assertThat(LogFolder.kindOf(there.resolve("log"))).isEqualTo(kind);
-      Disks.delete(there);
-    }
-    Path fresh = Disks.fresh();
-    DiskStorage.open(fresh, Disks.GROUP, Disks.NODE, Disks.SMALL).close();
-    assertThat(LogFolder.kindOf(fresh.resolve("log"))).isEqualTo(LogKind.SEGMENTS);
-    Disks.delete(fresh);
   }
 
   @Test

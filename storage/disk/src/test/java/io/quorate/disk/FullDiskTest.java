@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,32 +37,18 @@ final class FullDiskTest {
 
   @TempDir Path disk;
 
-  @BeforeAll
-  static void mountsAreAllowed() throws Exception {
-    boolean allowed;
+  private static boolean succeeds(List<String> command) {
     try {
-      Process trial =
-          new ProcessBuilder(
-                  "unshare",
-                  "--user",
-                  "--map-root-user",
-                  "--mount",
-                  "mount",
-                  "-t",
-                  "tmpfs",
-                  "none",
-                  "/mnt")
-              .start();
-      allowed = trial.waitFor() == 0;
+      return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
     } catch (IOException missing) {
-      allowed = false;
+      return false;
     }
-    assumeTrue(allowed, "no file system can be mounted here");
   }
 
-  private void run(Class<?> scene) throws IOException {
+  static void run(Path disk, Class<?> scene) throws IOException {
     List<String> before = new ArrayList<>(ON_SMALL_DISK);
     before.add(disk.toString());
+    assumeTrue(succeeds(before), "no file system can be mounted here");
     try (Child child = Child.start(before, scene, disk.toString())) {
       String last = null;
       for (String line = child.line(); line != null; line = child.line()) {
@@ -75,26 +60,21 @@ final class FullDiskTest {
 
   @Test
   void segmentsKeepAReserveForVotes() throws IOException {
-    run(Segments.class);
-  }
-
-  @Test
-  void aLogInRocksDbRefusesEarlyAndOpensAgain() throws IOException {
-    run(RocksDb.class);
+    run(disk, Segments.class);
   }
 
   @Test
   void aSnapshotThatDoesNotFitLeavesNothing() throws IOException {
-    run(Snapshots.class);
+    run(disk, Snapshots.class);
   }
 
-  private static DiskStorage open(Path disk, LogKind kind) {
+  static DiskStorage open(Path disk, LogKind kind) {
     return DiskStorage.open(
         disk.resolve("n1"), Disks.GROUP, Disks.NODE, LogOptions.DEFAULT.withKind(kind));
   }
 
   /** Writes as commands do, until there is no room for more of them. */
-  private static int writeWhileThereIsRoom(DurableLog store, LogFixture log) {
+  static int writeWhileThereIsRoom(DurableLog store, LogFixture log) {
     int written = 0;
     while (store.room().level() == Level.ENOUGH) {
       store.write(List.of(log.append(List.of(log.random(1, 64 << 10)))));
@@ -103,7 +83,7 @@ final class FullDiskTest {
     return written;
   }
 
-  private static Path fill(Path disk) throws IOException {
+  static Path fill(Path disk) throws IOException {
     Path filler = disk.resolve("filler");
     try (OutputStream out = Files.newOutputStream(filler)) {
       while (true) {
@@ -115,7 +95,7 @@ final class FullDiskTest {
     return filler;
   }
 
-  private static void vote(DurableLog store, LogFixture log, int term) {
+  static void vote(DurableLog store, LogFixture log, int term) {
     store.write(List.of(log.write(new byte[] {(byte) term}, 0, null, List.of())));
   }
 
@@ -153,37 +133,6 @@ final class FullDiskTest {
 
         Files.delete(filler);
         storage.log().write(List.of(log.append(List.of(log.random(1, 512 << 10)))));
-      }
-      System.out.println("done");
-    }
-  }
-
-  /** See the test of this name. */
-  static final class RocksDb {
-    public static void main(String[] arguments) throws IOException {
-      Path disk = Path.of(arguments[0]);
-      LogFixture log = LogFixture.empty();
-      try (DiskStorage storage = open(disk, LogKind.ROCKSDB)) {
-        storage.log().recover(null, 1);
-        assertThat(writeWhileThereIsRoom(storage.log(), log)).isGreaterThan(30);
-        for (int term = 1; term <= 100; term++) {
-          vote(storage.log(), log, term);
-        }
-      }
-      try (DiskStorage storage = open(disk, LogKind.ROCKSDB)) {
-        DurableState found = storage.log().recover(null, 1);
-        assertThat(found.hardState()).containsExactly(100);
-        assertThat(found.head().slot()).isEqualTo(log.lastSlot());
-        vote(storage.log(), log, 101);
-
-        fill(disk);
-        DurableWrite large = log.append(List.of(log.random(1, 2 << 20)));
-        for (int i = 0; i < 2; i++) {
-          assertThatThrownBy(() -> storage.log().write(List.of(large)))
-              .isInstanceOf(NoSpace.class)
-              .hasMessageContaining("free some space on the disk and restart");
-        }
-        assertThat(storage.log().read(1, 1, 1)).hasSize(1);
       }
       System.out.println("done");
     }

@@ -17,21 +17,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a log on a real disk owes beside the contract, in each kind of files. */
-@ParameterizedClass
-@EnumSource(LogKind.class)
-final class DurableLogTest {
-  private final LogKind kind;
+class DurableLogTest {
 
   @TempDir Path temporary;
 
   private final LogFixture log = LogFixture.empty();
 
-  DurableLogTest(LogKind kind) {
-    this.kind = kind;
+  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
+  LogKind kind() {
+    return LogKind.SEGMENTS;
   }
 
   private static DurableLog recovered(DiskStorage storage) {
@@ -47,7 +43,7 @@ final class DurableLogTest {
 
   @Test
   void aGroupIsOneSync() {
-    try (DiskStorage storage = Disks.open(temporary, kind)) {
+    try (DiskStorage storage = Disks.open(temporary, kind())) {
       DurableLog store = recovered(storage);
       LogMeter meter = store.meter();
       store.write(
@@ -72,7 +68,7 @@ final class DurableLogTest {
 
   @Test
   void aClosedStoreRefusesInsteadOfTouchingFreedMemory() throws Exception {
-    DiskStorage storage = Disks.open(temporary, kind);
+    DiskStorage storage = Disks.open(temporary, kind());
     DurableLog store = recovered(storage);
     append(store, 200, 1000);
     AtomicBoolean started = new AtomicBoolean();
@@ -107,7 +103,7 @@ final class DurableLogTest {
 
   @Test
   void nothingIsWrittenBeforeTheLogIsProved() {
-    try (DiskStorage storage = Disks.open(temporary, kind)) {
+    try (DiskStorage storage = Disks.open(temporary, kind())) {
       assertThatThrownBy(() -> append(storage.log(), 1, 1))
           .isInstanceOf(InvariantViolation.class)
           .hasMessageContaining("before recovered");
@@ -119,10 +115,10 @@ final class DurableLogTest {
   void aLargeHardStateIsKeptThoughTheMarkerHasNoRoomForIt() {
     byte[] hardState = new byte[SyncMarker.HARD_STATE_BYTES_MAX + 1];
     hardState[7] = 7;
-    try (DiskStorage storage = Disks.open(temporary, kind)) {
+    try (DiskStorage storage = Disks.open(temporary, kind())) {
       recovered(storage).write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
     }
-    try (DiskStorage storage = Disks.open(temporary, kind)) {
+    try (DiskStorage storage = Disks.open(temporary, kind())) {
       DurableState state = storage.log().recover(null, 1 << 20);
       assertThat(state.hardState()).isEqualTo(hardState);
       assertThat(state.headCertain()).isTrue();

@@ -3,7 +3,6 @@
 package io.quorate.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.core.log.DurableState;
 import java.io.IOException;
@@ -11,21 +10,16 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A process that writes is killed, again and again: nothing that it had announced is missing. */
-@ParameterizedClass
-@EnumSource(LogKind.class)
-final class KilledProcessTest {
+class KilledProcessTest {
   private static final String MANY = "1000000";
-
-  private final LogKind kind;
 
   @TempDir Path temporary;
 
-  KilledProcessTest(LogKind kind) {
-    this.kind = kind;
+  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
+  LogKind kind() {
+    return LogKind.SEGMENTS;
   }
 
   @Test
@@ -53,7 +47,7 @@ final class KilledProcessTest {
   private String runAndKill(Path path, int groups) throws IOException {
     try (Child child =
         Child.start(
-            Child.WriteUntilKilled.class, path.toString(), MANY, "700", "65536", kind.name())) {
+            Child.WriteUntilKilled.class, path.toString(), MANY, "700", "65536", kind().name())) {
       assertThat(child.line()).isEqualTo("certain true");
       String last = "";
       for (int i = 0; i < groups; i++) {
@@ -73,25 +67,8 @@ final class KilledProcessTest {
   }
 
   private DurableState recover(Path path) {
-    try (DiskStorage storage = Disks.open(path, kind)) {
+    try (DiskStorage storage = Disks.open(path, kind())) {
       return storage.log().recover(null, Long.MAX_VALUE);
-    }
-  }
-
-  @Test
-  void neitherRocksNorTheJvmWritesToTheTerminal() throws IOException {
-    assumeTrue(kind == LogKind.ROCKSDB, "only RocksDB is known to say something");
-    Path path = temporary.resolve("n1");
-    try (Child child =
-        Child.start(
-            Child.WriteUntilKilled.class, path.toString(), "20", "100", "65536", kind.name())) {
-      assertThat(child.line()).isEqualTo("certain true");
-      for (int i = 1; i <= 20; i++) {
-        assertThat(child.line()).startsWith(i + " ");
-      }
-      assertThat(child.line()).isEqualTo("closed");
-      assertThat(child.line()).isNull();
-      assertThat(child.errors()).isEmpty();
     }
   }
 
@@ -101,7 +78,7 @@ final class KilledProcessTest {
     Path path = temporary.resolve("n1");
     List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
     // A small segment is never too large: a group must be, which gets one of its own.
-    String payloadBytes = kind == LogKind.SEGMENTS ? "150000" : "30000";
+    String payloadBytes = kind() == LogKind.SEGMENTS ? "150000" : "30000";
     // Unpacks the native library, which is larger than that.
     recover(path);
     String announced = "";
@@ -113,7 +90,7 @@ final class KilledProcessTest {
             MANY,
             payloadBytes,
             "67108864",
-            kind.name())) {
+            kind().name())) {
       for (String line = child.line(); line != null; line = child.line()) {
         announced = line;
       }

@@ -18,17 +18,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class LogInspectorTest {
+class LogInspectorTest {
   @TempDir Path temporary;
 
-  private final LogFixture log = LogFixture.empty();
-  private Path path;
+  final LogFixture log = LogFixture.empty();
+  Path path;
   private SnapshotRef snapshot;
+
+  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
+  LogKind kind() {
+    return LogKind.SEGMENTS;
+  }
 
   @BeforeEach
   void write() {
     path = temporary.resolve("n1");
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, kind())) {
       storage.log().recover(null, 1);
       storage
           .log()
@@ -39,9 +44,9 @@ final class LogInspectorTest {
     }
   }
 
-  private record Inspected(LogInspector.Verdict verdict, String text) {}
+  record Inspected(LogInspector.Verdict verdict, String text) {}
 
-  private Inspected inspect() {
+  Inspected inspect() {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
     LogInspector.Verdict verdict = LogInspector.inspect(path, new InspectionText(out));
@@ -70,7 +75,7 @@ final class LogInspectorTest {
 
   @Test
   void everyDamagedPlaceIsNamed() throws IOException {
-    Disks.Log disk = new Disks.Log(path);
+    Disks.Log disk = new Disks.Log(path, kind());
     disk.corrupt(25, 300);
     disk.corrupt(30, 20);
     disk.corrupt(44, 300);
@@ -81,22 +86,6 @@ final class LogInspectorTest {
         .contains("slots 30 to 30 DAMAGED: checksum of the entry header")
         .containsPattern("slot 44 .* DAMAGED")
         .containsPattern("slot 45 .* ok");
-  }
-
-  @Test
-  void aDamagedTableFileIsReadBeyondTheDamage() throws IOException {
-    // Opening moves everything into table files.
-    Disks.open(path).close();
-    byte[] frame = log.entry(30).frame();
-    for (Path table : Disks.files(path, ".sst")) {
-      int at = Disks.find(table, frame);
-      if (at >= 0) {
-        Disks.flip(table, at + 200);
-      }
-    }
-    Inspected found = inspect();
-    assertThat(found.verdict().sound()).isFalse();
-    assertThat(found.text()).contains("DAMAGED").containsPattern("slot 45 .* ok");
   }
 
   @Test
@@ -121,7 +110,7 @@ final class LogInspectorTest {
 
   @Test
   void aDirectoryInUseIsLeftAlone() {
-    try (DiskStorage storage = Disks.open(path)) {
+    try (DiskStorage storage = Disks.open(path, kind())) {
       assertThat(storage.directory().path()).isEqualTo(path);
       assertThatThrownBy(this::inspect)
           .isInstanceOf(StorageFault.class)

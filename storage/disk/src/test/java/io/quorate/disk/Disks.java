@@ -10,10 +10,10 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.disk.files.LogChanges;
 import io.quorate.disk.files.LogFiles;
 import io.quorate.disk.files.LogRecord;
 import io.quorate.disk.segments.SegmentDamage;
-import io.quorate.rocksdb.RocksEngine;
 import io.quorate.sim.contract.LogDisk;
 import io.quorate.sim.contract.SnapshotDisk;
 import java.io.File;
@@ -27,6 +27,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,7 @@ final class Disks {
   }
 
   static DiskStorage open(Path path) {
-    return open(path, LogKind.ROCKSDB);
+    return open(path, LogKind.SEGMENTS);
   }
 
   static DiskStorage open(Path path, LogKind kind) {
@@ -160,10 +162,6 @@ final class Disks {
     private long crashes;
     private @Nullable Path remembered;
 
-    Log(Path path) {
-      this(path, LogKind.ROCKSDB);
-    }
-
     Log(Path path, LogKind kind) {
       this.path = path;
       this.kind = kind;
@@ -196,21 +194,16 @@ final class Disks {
         SegmentDamage.flipFrame(path.resolve("log"), claimed(path), slot, offset);
         return true;
       }
-      LogFiles db = new RocksEngine().open(path.resolve("log"), SMALL);
-      try (db) {
+      return edit((db, changes) -> {
         byte[] mended = db.mended(slot);
         byte[] frame = mended == null ? db.entry(slot) : mended;
         frame[offset] ^= 4;
-        db.write(changes -> {
-          if (mended == null) {
-            changes.putEntry(slot, frame);
-          } else {
-            changes.putMended(slot, frame);
-          }
-          return true;
-        });
-        return true;
-      }
+        if (mended == null) {
+          changes.putEntry(slot, frame);
+        } else {
+          changes.putMended(slot, frame);
+        }
+      });
     }
 
     @Override
@@ -219,16 +212,11 @@ final class Disks {
         SegmentDamage.flipCopy(path.resolve("log"), claimed(path), slot);
         return true;
       }
-      LogFiles db = new RocksEngine().open(path.resolve("log"), SMALL);
-      try (db) {
+      return edit((db, changes) -> {
         byte[] copy = db.header(slot);
         copy[20] ^= 4;
-        db.write(changes -> {
-          changes.putHeader(slot, copy);
-          return true;
-        });
-        return true;
-      }
+        changes.putHeader(slot, copy);
+      });
     }
 
     @Override
@@ -237,14 +225,9 @@ final class Disks {
         SegmentDamage.misdirect(path.resolve("log"), claimed(path), slot, other);
         return true;
       }
-      LogFiles db = new RocksEngine().open(path.resolve("log"), SMALL);
-      try (db) {
-        db.write(changes -> {
-          changes.putEntry(slot, db.entry(other));
-          return true;
-        });
-        return true;
-      }
+      return edit((db, changes) -> {
+        changes.putEntry(slot, db.entry(other));
+      });
     }
 
     @Override
@@ -253,16 +236,23 @@ final class Disks {
         SegmentDamage.flipHardState(path.resolve("log"));
         return true;
       }
-      LogFiles db = new RocksEngine().open(path.resolve("log"), SMALL);
-      try (db) {
+      return edit((db, changes) -> {
         byte[] record = db.record(LogRecord.HARD_STATE);
         record[0] ^= 4;
+        changes.putRecord(LogRecord.HARD_STATE, record);
+      });
+    }
+
+    /** Changes a log in RocksDB, whose engine is only on the class path of its own module. */
+    private boolean edit(BiConsumer<LogFiles, LogChanges> edit) {
+      LogEngine engine = ServiceLoader.load(LogEngine.class).findFirst().orElseThrow();
+      try (LogFiles db = engine.open(path.resolve("log"), SMALL)) {
         db.write(changes -> {
-          changes.putRecord(LogRecord.HARD_STATE, record);
+          edit.accept(db, changes);
           return true;
         });
-        return true;
       }
+      return true;
     }
 
     @Override

@@ -17,27 +17,20 @@ import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A log whose end is torn or lost, or whose marker is, in each kind of files. */
-@ParameterizedClass
-@EnumSource(LogKind.class)
-final class LostEndTest extends LogScene {
-  LostEndTest(LogKind kind) {
-    super(kind);
-  }
+class LostEndTest extends LogScene {
 
   /** The file at whose end the log goes on. */
   private Path newest() throws IOException {
-    String ending = kind == LogKind.SEGMENTS ? ".segment" : ".log";
+    String ending = kind() == LogKind.SEGMENTS ? ".segment" : ".log";
     List<Path> logs = Disks.files(path.resolve("log"), ending);
     return logs.get(logs.size() - 1);
   }
 
   /** Makes the last group unreadable. */
   private void loseLastGroup() throws IOException {
-    if (kind == LogKind.SEGMENTS) {
+    if (kind() == LogKind.SEGMENTS) {
       SegmentDamage.spoilLastBlocks(path.resolve("log"), true, true);
       return;
     }
@@ -64,7 +57,7 @@ final class LostEndTest extends LogScene {
     int next = Disks.find(wal, log.entry(19).frame());
     // What group 21 could have left: its beginning, then zeros or rubbish.
     int end =
-        kind == LogKind.SEGMENTS
+        kind() == LogKind.SEGMENTS
             ? (int) SegmentDamage.endOf(path.resolve("log"), 20)
             : bytes.length;
     byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, end + 150));
@@ -208,7 +201,7 @@ final class LostEndTest extends LogScene {
   void aLogOfAnotherDirectoryIsRefused() throws IOException {
     writeGroupsAndDie(5, 200);
     Path other = Disks.fresh();
-    Disks.open(other).close();
+    Disks.open(other, kind()).close();
     Disks.delete(other.resolve("log"));
     Files.move(path.resolve("log"), other.resolve("log"));
     Files.move(

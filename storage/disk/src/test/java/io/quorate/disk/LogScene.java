@@ -15,13 +15,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A directory whose process dies, and what is found in it; in what files the log is kept. */
-abstract sealed class LogScene permits DamagedLogTest, DamagedSegmentsTest, LostEndTest {
-  final LogKind kind;
+abstract class LogScene {
   final LogFixture log = LogFixture.empty();
   Path path;
 
-  LogScene(LogKind kind) {
-    this.kind = kind;
+  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
+  LogKind kind() {
+    return LogKind.SEGMENTS;
   }
 
   @BeforeEach
@@ -54,7 +54,7 @@ abstract sealed class LogScene permits DamagedLogTest, DamagedSegmentsTest, Lost
   }
 
   DiskStorage open() {
-    return Disks.open(path, kind);
+    return Disks.open(path, kind());
   }
 
   Found reopen() {
