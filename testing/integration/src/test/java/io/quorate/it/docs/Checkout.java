@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * here because some of them rewrite sources, replace the distribution or install artifacts.
  */
 final class Checkout {
+  static final String INSTALL = "build/install";
+
   private static final Pattern NAMED_TESTS = Pattern.compile("-Dtest='?([\\w,]+)");
   private static final Set<String> NOT_COPIED = Set.of("target", ".git", "data", "report");
 

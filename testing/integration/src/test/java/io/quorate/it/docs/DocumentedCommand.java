@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * @param section the page and the heading above the command
  */
 public record DocumentedCommand(String section, String text) {
-  private static final String START = "(?:\\./quorate |mvn |samples/[\\w-]+/run\\.sh\\b)";
+  private static final String START =
+      "(?:\\./quorate |mvn |build/install\\b|samples/[\\w-]+/run\\.sh\\b)";
 
   /**
    * Matches a line of a code block or of a comment, without a trailing remark, or else a code span

@@ -105,7 +105,7 @@ final class Preconditions implements AutoCloseable {
   }
 
   private void writeAccountsProject(boolean withTest) throws IOException {
-    checkout.build(Documents.codeBlock("README.md", " install ").strip());
+    checkout.build(Checkout.INSTALL);
     String pom = Documents.codeBlock("README.md", "<project");
     if (withTest) {
       int end = pom.lastIndexOf("</dependencies>");

@@ -53,7 +53,9 @@ final class Walkthrough implements AutoCloseable {
   }
 
   private void run(String line) throws IOException {
-    if (line.startsWith("mvn ")) {
+    if (line.equals(Checkout.INSTALL)) {
+      checkout.build(line);
+    } else if (line.startsWith("mvn ")) {
       runMaven(line);
     } else if (line.startsWith("./quorate serve ") && !line.contains("--print-config")) {
       replicas.serve(line);
