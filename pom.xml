@@ -114,13 +114,13 @@
 
     <!-- Tests: which tags run, how they log, how much memory they get -->
     <test.groups/>
-    <test.groups.excluded>full,docs,slow,ceph,stock,tools,browser</test.groups.excluded>
+    <test.groups.excluded>full,slow,external</test.groups.excluded>
     <test.threads>2</test.threads>
     <!-- For the last modules, which have the machine to themselves. -->
     <test.threads.alone>5</test.threads.alone>
     <test.heap>1g</test.heap>
     <!-- Most tests are over before the second compiler of the JVM has earned what it takes; those of
-         the profile soak are not. -->
+         the profile "slow" are not. -->
     <test.jit.level>1</test.jit.level>
     <quorate.test.log>OFF</quorate.test.log>
     <!-- The language of the machine: another one in some modules, so that nothing depends on it. -->
@@ -969,13 +969,13 @@
         </property>
       </activation>
       <properties>
-        <test.groups.excluded>docs,slow,ceph,stock,tools,browser</test.groups.excluded>
+        <test.groups.excluded>slow,external</test.groups.excluded>
         <test.threads.alone>3</test.threads.alone>
       </properties>
     </profile>
     <!-- The long tests only: hours of seeds, kill -9 loops. -->
     <profile>
-      <id>soak</id>
+      <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
         <test.groups.excluded/>

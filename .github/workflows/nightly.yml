@@ -19,7 +19,7 @@ jobs:
           java-version: 25
           cache: maven
       # Slow tests: fresh seeds for hours, kill -9 loops. Each prints its seed when it fails.
-      - run: mvn -B -ntp -Psoak verify
+      - run: mvn -B -ntp -Pslow verify
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

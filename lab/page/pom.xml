@@ -87,6 +87,10 @@
           <classpathDependencyExcludes>
             <classpathDependencyExclude>io.quorate:quorate-browser-parts</classpathDependencyExclude>
           </classpathDependencyExcludes>
+          <systemPropertyVariables>
+            <lab.web>${web}</lab.web>
+            <lab.shots>${project.build.directory}/screenshots</lab.shots>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -183,33 +187,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The page in a real Chromium, which must be on the PATH or named by -Dchromium=. -->
-    <profile>
-      <id>browser</id>
-      <properties>
-        <test.groups.excluded>slow,ceph,stock,tools</test.groups.excluded>
-        <chromium>chromium</chromium>
-        <!-- So many of each protocol must give the traces of the JVM. -->
-        <lab.seeds>3</lab.seeds>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <chromium>${chromium}</chromium>
-                <lab.seeds>${lab.seeds}</lab.seeds>
-                <lab.web>${web}</lab.web>
-                <lab.shots>${project.build.directory}/screenshots</lab.shots>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -21,6 +21,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.threads>${test.threads.alone}</test.threads>
+    <!-- -Ddocs=test runs the documented commands in the phase "test". -->
+    <docs>none</docs>
   </properties>
 
   <dependencies>
@@ -98,6 +100,25 @@
 
   <build>
     <plugins>
+      <!-- The documented commands need the distribution, the lab and an otherwise idle machine. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>docs</id>
+            <phase>${docs}</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <test>DocumentedCommandsTest</test>
+              <excludedGroups>slow</excludedGroups>
+              <skipTests>false</skipTests>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The last module says what a whole build leaves out. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -113,7 +134,7 @@
             <configuration>
               <target>
                 <echo level="info">Mutants and most tests with child JVMs are a profile: mvn -Pfull verify.</echo>
-                <echo level="info">The lab and its browser tests are a profile: mvn -Plab,browser verify (needs Chromium).</echo>
+                <echo level="info">The lab and its browser tests are a profile: mvn -Plab,full verify (needs Chromium).</echo>
               </target>
             </configuration>
           </execution>
@@ -121,139 +142,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Runs the documented commands after the other tests. They need the distribution and the lab. -->
-    <profile>
-      <id>docs</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>docs</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>docs</groups>
-                  <excludedGroups>slow</excludedGroups>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The S3 adapter on Ceph's RADOS gateway, which is installed by apt and run on loopback. Fails,
-         and says why, where that cannot be had. -->
-    <profile>
-      <id>ceph</id>
-      <properties>
-        <test.groups>ceph</test.groups>
-        <test.groups.excluded/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <environmentVariables>
-                <AWS_ACCESS_KEY_ID>probe</AWS_ACCESS_KEY_ID>
-                <AWS_SECRET_ACCESS_KEY>probesecret</AWS_SECRET_ACCESS_KEY>
-              </environmentVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>ceph</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/ceph/ceph.sh</executable>
-                  <arguments>
-                    <argument>install</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The S3 tools of other people on our server; they are installed by apt if they are missing. -->
-    <profile>
-      <id>tools</id>
-      <properties>
-        <test.groups>tools</test.groups>
-        <test.groups.excluded/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>tools</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/tools/install.sh</executable>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The probe on S3 servers from Maven Central that lose writes when they race: it must refuse
-         them. They come by poms of their own, and are on no class path of ours. -->
-    <profile>
-      <id>stock</id>
-      <properties>
-        <test.groups>stock</test.groups>
-        <test.groups.excluded/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>s3proxy</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${maven.home}/bin/mvn</executable>
-                  <arguments>
-                    <argument>-q</argument>
-                    <argument>-B</argument>
-                    <argument>-f</argument>
-                    <argument>${project.basedir}/stock/s3proxy.xml</argument>
-                    <argument>org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies</argument>
-                    <argument>-DincludeScope=runtime</argument>
-                    <argument>-DoutputDirectory=${project.basedir}/target/stock/s3proxy</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -2,7 +2,7 @@
 # Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 #
 # A Ceph of one machine (monitor, manager, object store) with a RADOS gateway on loopback: the S3
-# server of other people against which the tests of the profile "ceph" run. Needs root; no systemd.
+# server of other people against which the tests of "external.sh ceph" run. Needs root; no systemd.
 #
 #   ceph.sh install             installs the packages if they are missing
 #   ceph.sh start DIR [PORT]    makes a new cluster in DIR and starts it

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 #
-# Installs the S3 tools of other people with which the tests of the profile "tools" use our server,
-# those that are missing.
+# Installs the third-party S3 tools that "external.sh tools" needs, if they are missing.
 set -euo pipefail
 
 fail() {

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
  * Groups with options drawn from a seed lose disk after disk, never more at a time than they may,
  * among crashes, cuts, and links that let go at once what they held back (VRR §4.3).
  */
-@Tag("sim")
 final class LostDisksTest {
   private static final int ROUNDS = 40;
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files for Prometheus and Grafana in {@code samples/monitoring}. */
 final class MonitoringFilesTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root", ".."));
+  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
   private static Set<String> metrics(String file) throws IOException {
     return Pattern.compile("\\bquorate_\\w+")

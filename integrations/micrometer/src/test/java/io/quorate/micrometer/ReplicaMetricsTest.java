@@ -175,7 +175,7 @@ final class ReplicaMetricsTest {
 
       SortedSet<String> rows = new TreeSet<>();
       registry.getMeters().forEach(meter -> rows.add(row(registry, meter)));
-      Path page = Path.of(System.getProperty("quorate.root", "..")).resolve("docs/metrics.md");
+      Path page = Path.of(System.getProperty("quorate.root")).resolve("docs/metrics.md");
       assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("| `quorate_")))
           .containsExactlyInAnyOrderElementsOf(rows);
     }

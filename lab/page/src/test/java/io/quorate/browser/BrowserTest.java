@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The page in a real Chromium; the profile {@code browser} runs it, see CONTRIBUTING.md. */
-@Tag("browser")
+/** Tests the page in Chromium, which must be on the PATH or named by {@code -Dchromium}. */
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrowserTest {
   private static final Path WEB = Path.of(System.getProperty("lab.web", "target/web"));

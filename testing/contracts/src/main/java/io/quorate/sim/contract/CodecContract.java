@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.Test;
  *
  * @param <M> the sealed interface of the messages
  */
-@Tag("contract")
 public interface CodecContract<M extends ProtocolMessage> {
   /** File of the golden bytes. */
   String GOLDEN = "messages-v1.txt";

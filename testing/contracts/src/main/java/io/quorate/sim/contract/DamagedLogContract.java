@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.Test;
  * never handed out, what is known of it by the copy of the header is told, and it can be mended.
  * Part of {@link LogStoreContract}.
  */
-@Tag("contract")
 public interface DamagedLogContract {
 
   /** A fresh, empty disk; closed by the test. */

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
  * What every {@link LogStore} owes. A test class of an adapter implements {@link #disk()}; JUnit
  * runs the rest.
  */
-@Tag("contract")
 public interface LogStoreContract extends DamagedLogContract {
 
   @Test

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
  * What every {@link ObjectStore} owes to several writers of one key: requests are under way at the
  * same time, through several stores, as several nodes would send them.
  */
-@Tag("contract")
 @Timeout(300)
 public interface ObjectRaceContract {
   /** Requests that race for one key. */

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
  * owes to several at once. A test class of an adapter implements {@link #bucket()}; JUnit runs the
  * rest.
  */
-@Tag("contract")
 @Timeout(300)
 public interface ObjectStoreContract extends ObjectRaceContract {
 

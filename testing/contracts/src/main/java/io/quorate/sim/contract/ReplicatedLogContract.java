@@ -32,7 +32,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -40,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
  * What users are promised, on every backend and over every connection. A test class implements
  * {@link #group()}; JUnit runs the rest.
  */
-@Tag("contract")
 @Timeout(300)
 public interface ReplicatedLogContract {
 

@@ -18,14 +18,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What every {@link SnapshotStore} owes. A test class of an adapter implements {@link
  * #snapshotDisk()}; JUnit runs the rest.
  */
-@Tag("contract")
 public interface SnapshotStoreContract {
 
   /** A fresh, empty disk; closed by the test. */

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
  * What every {@link Transport} owes. A test class of an adapter implements {@link #network()};
  * JUnit runs the rest.
  */
-@Tag("contract")
 @Timeout(120)
 public interface TransportContract {
   /** The first replica. */

@@ -5,7 +5,6 @@ package io.quorate.sim.mutant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * is broken by itself; most mutants are shown by a few seeds, the deep ones by worlds of their own
  * or by the story of what the rule forbids.
  */
-@Tag("sim")
 @Execution(ExecutionMode.CONCURRENT)
 public interface MutantSuite {
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *
  * <p>{@code -Dquorate.section=TEXT} selects the sections whose page or heading contains the text.
  */
-@Tag("docs")
+@Tag("external")
 final class DocumentedCommandsTest {
   private static final String RUN_BY_CI = ".ci/run runs these tests itself";
 

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes with their log in a bucket of an S3 server that is not ours: run by {@code mvn
- * verify -Pceph}, which also gives them their credentials.
+ * Three processes with their log in a bucket of an S3 server that is not ours: run by {@code
+ * external.sh ceph}, which also gives them their credentials.
  */
-@Tag("ceph")
+@Tag("external")
 @Timeout(900)
 class CephReplicasTest {
   @TempDir private static Path folder;

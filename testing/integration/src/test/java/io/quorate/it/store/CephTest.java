@@ -34,9 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The RADOS gateway of Ceph, an S3 server that is not ours and keeps its promises: run by {@code
- * mvn verify -Pceph}.
+ * external.sh ceph}.
  */
-@Tag("ceph")
+@Tag("external")
 @Timeout(600)
 final class CephTest implements ObjectStoreContract {
   private static final AtomicInteger BUCKETS = new AtomicInteger();

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * People's everyday commands on the embedded S3 server: run by {@code mvn verify -Ptools}, which
+ * People's everyday commands on the embedded S3 server: run by {@code external.sh tools}, which
  * installs the tools.
  */
-@Tag("tools")
+@Tag("external")
 @Timeout(600)
 final class EverydayToolsTest {
   /** More than one part for each tool. */

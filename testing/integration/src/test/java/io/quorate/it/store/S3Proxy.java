@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** S3Proxy in a JVM of its own, from the jars that the profile "stock" fetches. */
+/** S3Proxy in a JVM of its own, from the jars that {@code external.sh} fetches. */
 final class S3Proxy implements AutoCloseable {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -42,7 +42,7 @@ final class S3Proxy implements AutoCloseable {
             "stock",
             "s3proxy");
     if (!Files.isDirectory(jars)) {
-      throw new IOException("S3Proxy is not there: run mvn verify -Pstock, which fetches it");
+      throw new IOException("S3Proxy is not there: run external.sh s3proxy, which fetches it");
     }
     Path quiet =
         Files.writeString(

@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Servers that answer every single request rightly and lose writes when they race: run by {@code
- * mvn verify -Pstock}.
+ * external.sh s3proxy}.
  */
-@Tag("stock")
+@Tag("external")
 @Timeout(300)
 final class StockServersTest {
   @TempDir private Path folder;
