@@ -12,7 +12,7 @@ import io.quorate.paxos.protocol.LostTruncationTest;
 import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposeTest;
 import io.quorate.paxos.story.DamagedLogStoriesTest;
-import io.quorate.paxos.story.MemberStoriesTest;
+import io.quorate.paxos.story.PaxosScenariosTest;
 import io.quorate.paxos.story.SlowElectionTest;
 import io.quorate.paxos.story.StalePromiseTest;
 import io.quorate.paxos.story.TwoLostDisksTest;
@@ -106,7 +106,7 @@ final class PaxosMutantsTest implements MutantSuite {
             "n1 alone"),
         story(
             PaxosMutants.oldVotersAwaited(),
-            MemberStoriesTest.class,
+            PaxosScenariosTest.class,
             "theNewVotersNeedNoOldOne",
             ""),
         story(
@@ -228,7 +228,7 @@ final class PaxosMutantsTest implements MutantSuite {
         story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
         story(
             MemberMutants.learnersVote(),
-            MemberStoriesTest.class,
+            PaxosScenariosTest.class,
             "learnersHaveNoVote",
             "known to one voter of three"));
   }

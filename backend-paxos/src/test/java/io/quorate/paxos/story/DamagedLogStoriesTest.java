@@ -2,7 +2,8 @@
 
 package io.quorate.paxos.story;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
+import static io.quorate.sim.contract.DamagedLogStories.rot;
 
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.paxos.PaxosConfig;
@@ -21,37 +22,8 @@ public final class DamagedLogStoriesTest {
   /** Memory holds next to nothing of the log, so that the disk is read. */
   private static Scenario group() {
     PaxosConfig config = PaxosConfig.defaults().with(new Pipeline(4_000, 0, 32, 1 << 20, 1_000));
-    RuntimeLimits d = RuntimeLimits.DEFAULT;
-    RuntimeLimits limits =
-        new RuntimeLimits(
-            d.commandBytesMax(),
-            d.inFlightBytesMax(),
-            d.batchBytesMax(),
-            d.batchCommandsMax(),
-            d.readsWaitingMax(),
-            d.readTimeout(),
-            d.inboxMessagesMax(),
-            d.applyBacklogBytesMax(),
-            1 << 30,
-            2,
-            1_000,
-            d.sessionsMax());
+    RuntimeLimits limits = DamagedLogStories.limits(1 << 30, 2, 1_000);
     return Scenario.of(PaxosWorlds.with(config)).seed(11).limits(limits).start();
-  }
-
-  private static void rot(SimNode node, long... slots) {
-    for (long slot : slots) {
-      assertThat(node.disk().rotEntry(slot, 900)).isTrue();
-    }
-  }
-
-  private static void checkMended(Scenario s) {
-    s.until(
-        () -> s.cluster().nodes().stream().allMatch(node -> node.disk().damaged().isEmpty()),
-        SOON,
-        "all disks are whole again");
-    s.check();
-    assertThat(s.count("node.halted by storage")).isZero();
   }
 
   @Test
@@ -63,7 +35,7 @@ public final class DamagedLogStoriesTest {
     rot(follower, 5, 6, 7, 20, follower.disk().lastSlot());
     s.puts(1, 5, 100);
     s.restart(follower);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test // each has lost something else, all of them restart at once
@@ -79,7 +51,7 @@ public final class DamagedLogStoriesTest {
     }
     s.cluster().nodes().forEach(s::restart);
     s.puts(2, 5, 100);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test

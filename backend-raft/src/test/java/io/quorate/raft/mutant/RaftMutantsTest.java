@@ -13,12 +13,8 @@ import io.quorate.raft.protocol.RestartTest;
 import io.quorate.raft.protocol.SnapshotTest;
 import io.quorate.raft.story.DamagedLogStoriesTest;
 import io.quorate.raft.story.ForgetfulMemberStoriesTest;
-import io.quorate.raft.story.FullDiskStoriesTest;
-import io.quorate.raft.story.LostMemoryStoriesTest;
 import io.quorate.raft.story.LostVoteTest;
-import io.quorate.raft.story.MemberStoriesTest;
-import io.quorate.raft.story.OutboxStoriesTest;
-import io.quorate.raft.story.RaftTimeTest;
+import io.quorate.raft.story.RaftScenariosTest;
 import io.quorate.raft.story.TwoLostDisksTest;
 import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
@@ -99,12 +95,12 @@ final class RaftMutantsTest implements MutantSuite {
             ""),
         story(
             OutboxMutants.beforeBarrier(),
-            OutboxStoriesTest.class,
+            RaftScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
         story(
             OutboxMutants.timersByWallClock(),
-            OutboxStoriesTest.class,
+            RaftScenariosTest.class,
             "aTimerFiresInAnIdleGroupWhereverClocksAreSet",
             "expected: 1L"),
         swarm(OutboxMutants.onFollower(), 2),
@@ -114,22 +110,22 @@ final class RaftMutantsTest implements MutantSuite {
         swarm(OutboxMutants.effectsNotSaved(), 2),
         story(
             RaftMutants.clockBeforeQueues(),
-            RaftTimeTest.class,
+            RaftScenariosTest.class,
             "aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead",
             "stale read"),
         story(
             RaftMutants.wallClockBelieved(),
-            RaftTimeTest.class,
+            RaftScenariosTest.class,
             "clocksThatAreSetAheadAndBackEndNoLivingSession",
             "did not succeed"),
         story(
             RaftMutants.deafLeader(),
-            RaftTimeTest.class,
+            RaftScenariosTest.class,
             "aGroupOfOneThatWasStoppedForgetsNobodyWhoLives",
             "did not succeed"),
         story(
             RaftMutants.recoveryForgotten(),
-            LostMemoryStoriesTest.class,
+            RaftScenariosTest.class,
             "norDoesOneWhenNothingTellsOfTheLoss",
             ""),
         story(
@@ -197,7 +193,7 @@ final class RaftMutantsTest implements MutantSuite {
         swarm(RaftMutants.sessionsLost(), 3),
         story(
             RaftMutants.fullLeaderStays(),
-            FullDiskStoriesTest.class,
+            RaftScenariosTest.class,
             "aFullLeaderHandsOver",
             "another leads"),
         new MutantCase(
@@ -231,7 +227,7 @@ final class RaftMutantsTest implements MutantSuite {
   }
 
   private static MutantCase member(SourceMutant mutant, String story, String found) {
-    return story(mutant, MemberStoriesTest.class, story, found);
+    return story(mutant, RaftScenariosTest.class, story, found);
   }
 
   private static MutantCase takeover(SourceMutant mutant, long seed, String found) {

@@ -2,6 +2,8 @@
 
 package io.quorate.raft.story;
 
+import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
+import static io.quorate.sim.contract.DamagedLogStories.rot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.runtime.RuntimeLimits;
@@ -30,38 +32,7 @@ public final class DamagedLogStoriesTest {
   }
 
   private static RuntimeLimits limits(long snapshotEveryLogBytes, Duration scrubEvery) {
-    RuntimeLimits d = RuntimeLimits.DEFAULT;
-    return new RuntimeLimits(
-            d.commandBytesMax(),
-            d.inFlightBytesMax(),
-            d.batchBytesMax(),
-            d.batchCommandsMax(),
-            d.readsWaitingMax(),
-            d.readTimeout(),
-            d.inboxMessagesMax(),
-            d.applyBacklogBytesMax(),
-            snapshotEveryLogBytes,
-            2,
-            1_000,
-            d.sessionsMax())
-        .withScrubEvery(scrubEvery);
-  }
-
-  private static void rot(SimNode node, long... slots) {
-    for (long slot : slots) {
-      assertThat(node.disk().rotEntry(slot, 900)).isTrue();
-    }
-  }
-
-  private static boolean sound(Scenario s) {
-    return s.cluster().nodes().stream().map(SimNode::disk).allMatch(d -> d.damaged().isEmpty());
-  }
-
-  private static void checkMended(Scenario s) {
-    s.until(() -> sound(s), SOON, "all disks are whole again");
-    s.check();
-    assertThat(s.count("node.halted by storage")).isZero();
-    assertThat(s.count("disk.start refused")).isZero();
+    return DamagedLogStories.limits(snapshotEveryLogBytes, 2, 1_000).withScrubEvery(scrubEvery);
   }
 
   @Test // what is damaged on a follower is fetched, and applied only then
@@ -73,7 +44,7 @@ public final class DamagedLogStoriesTest {
     rot(follower, 5, 6, 7, 20, follower.disk().lastSlot());
     s.puts(1, 5, 100);
     s.restart(follower);
-    checkMended(s);
+    checkRepaired(s);
     assertThat(s.count("disk.restart with faulty slots")).isPositive();
   }
 
@@ -86,7 +57,7 @@ public final class DamagedLogStoriesTest {
     rot(leader, 3, 12, 13, 14, leader.disk().lastSlot());
     s.restart(leader);
     s.puts(2, 5, 100);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test // each has lost something else, all of them restart at once
@@ -102,7 +73,7 @@ public final class DamagedLogStoriesTest {
     }
     s.cluster().nodes().forEach(s::restart);
     s.puts(2, 5, 100);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test // sends of a damaged entry wait for its repair, and a load that it cut short waits
@@ -115,7 +86,7 @@ public final class DamagedLogStoriesTest {
     SimNode leader = s.leader();
     rot(leader, late.disk().lastSlot() + 1, late.disk().lastSlot() + 4);
     s.restart(late);
-    checkMended(s);
+    checkRepaired(s);
     assertThat(s.count("log.damage met")).isPositive();
   }
 
@@ -127,7 +98,7 @@ public final class DamagedLogStoriesTest {
     assertThat(disk.rotEntry(4, 900)).isTrue();
     assertThat(disk.misdirect(9, 10)).isTrue();
     SimNode follower = s.follower(1);
-    checkMended(s);
+    checkRepaired(s);
     s.run(SOON); // to the end of the scrub
     Map<String, Long> counters = Objects.requireNonNull(follower.report()).counters();
     assertThat(counters.get("log_scrubs")).isPositive();
@@ -150,7 +121,7 @@ public final class DamagedLogStoriesTest {
     s.puts(1, 60, 100);
     assertThat(s.leader().disk().base().slot()).isGreaterThan(disk.lastSlot());
     s.restart(follower);
-    checkMended(s);
+    checkRepaired(s);
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
@@ -195,7 +166,7 @@ public final class DamagedLogStoriesTest {
     s.restart(others.get(1));
     s.until(() -> s.count("note.raft repair discard") > 0, SOON, "the entry is given up");
     s.until(lost::isDone, Duration.ofSeconds(20), "the client learns what became of it");
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test // two copies of a committed entry are damaged; the third replica never had it

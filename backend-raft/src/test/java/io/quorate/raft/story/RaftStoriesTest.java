@@ -10,6 +10,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
@@ -169,21 +170,7 @@ final class RaftStoriesTest {
   }
 
   private static Scenario withTinySnapshots(int chunkBytes, int kept) {
-    RuntimeLimits d = RuntimeLimits.DEFAULT;
-    RuntimeLimits tiny =
-        new RuntimeLimits(
-            d.commandBytesMax(),
-            d.inFlightBytesMax(),
-            d.batchBytesMax(),
-            d.batchCommandsMax(),
-            d.readsWaitingMax(),
-            d.readTimeout(),
-            d.inboxMessagesMax(),
-            d.applyBacklogBytesMax(),
-            3_000,
-            kept,
-            4_000,
-            d.sessionsMax());
+    RuntimeLimits tiny = DamagedLogStories.limits(3_000, kept, 4_000);
     RaftConfig config = RaftConfig.defaults().with(new RaftConfig.Snapshots(chunkBytes, 0, 0));
     return Scenario.of(RaftWorlds.with(config)).seed(5).limits(tiny).start();
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.raft.world;
 
+import io.quorate.raft.story.RaftScenariosTest;
 import io.quorate.sim.mutant.DivergenceMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
@@ -13,6 +14,6 @@ import org.junit.jupiter.api.Tag;
 final class DivergenceMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
-    return DivergenceMutants.foundBy(RaftDivergenceTest.class);
+    return DivergenceMutants.foundBy(RaftScenariosTest.class);
   }
 }

@@ -4,8 +4,6 @@ package io.quorate.raft.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sim.SimResult;
-import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.PinnedSeeds;
 import io.quorate.sim.contract.SwarmContract;
@@ -50,13 +48,7 @@ final class RaftSeedsTest implements SwarmContract {
 
   @Test
   void electionStormsHoldMessagesAcrossChangesOfLeadersAndDisks() {
-    StringBuilder script = new StringBuilder("time 160s\nclients 1\n");
-    for (int storm = 0; storm < 16; storm++) {
-      script.append("at " + 10 * storm + "s election-storm by " + storm + "\n");
-    }
-    SimResult result = SWARM.run(SimScript.parse(script.toString()));
-    assertThat(result.failure()).as(result.report()).isNull();
-    assertThat(result.coverage())
+    assertThat(SwarmContract.electionStorms(SWARM))
         .containsKeys(
             "storm.held until the receiver follows a leader",
             "storm.held until the receiver campaigns",
@@ -82,22 +74,19 @@ final class RaftSeedsTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
   void seedsThatOnceFailed(long seed) {
-    SimResult result = PinnedSeeds.replay(SWARM.seed(seed));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.seed(seed));
   }
 
   /** A snapshot took the place of a damaged configuration, and the older members stayed. */
   @Test
   void aSnapshotThatReplacesADamagedConfigurationNamesTheMembers() {
-    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(60)).seed(80289));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(80289));
   }
 
   /** A leader that had read its log with a damaged configuration never fed a newcomer. */
   @Test
   void aDamagedConfigurationCountsOnceItIsPutBack() {
-    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(60)).seed(51742));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(51742));
   }
 
   // 610: signs of life were repeated until they filled the log faster than it was applied. What is
@@ -105,7 +94,6 @@ final class RaftSeedsTest implements SwarmContract {
   @Test
   @Tag("slow")
   void aLongWorldThatOnceFailed() {
-    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(45)).seed(610));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(45)).seed(610));
   }
 }

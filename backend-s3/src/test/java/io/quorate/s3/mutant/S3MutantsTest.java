@@ -5,11 +5,9 @@ package io.quorate.s3.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.s3.story.InterleavingsTest;
-import io.quorate.s3.story.LostConnectionStoriesTest;
-import io.quorate.s3.story.OutboxStoriesTest;
 import io.quorate.s3.story.ReaderInterleavingsTest;
 import io.quorate.s3.story.S3MembersTest;
-import io.quorate.s3.story.S3TimeTest;
+import io.quorate.s3.story.S3ScenariosTest;
 import io.quorate.s3.world.S3Worlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
@@ -43,7 +41,7 @@ final class S3MutantsTest implements MutantSuite {
     return List.of(
         story(
             OutboxMutants.beforeBarrier(),
-            OutboxStoriesTest.class,
+            S3ScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
         swarm(OutboxMutants.onFollower(), 2),
@@ -51,12 +49,12 @@ final class S3MutantsTest implements MutantSuite {
         swarm(OutboxMutants.effectsNotSaved(), 3),
         story(
             S3Mutants.clockBeforeQueues(),
-            S3TimeTest.class,
+            S3ScenariosTest.class,
             "aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead",
             "stale read"),
         story(
             S3Mutants.wallClockBelieved(),
-            S3TimeTest.class,
+            S3ScenariosTest.class,
             "clocksThatAreSetAheadAndBackEndNoLivingSession",
             "did not succeed"),
         swarm(S3Mutants.nothingDoubted(), 1),
@@ -67,7 +65,7 @@ final class S3MutantsTest implements MutantSuite {
             "expected: 1L"),
         story(
             S3Mutants.rootTakenForLife(),
-            LostConnectionStoriesTest.class,
+            S3ScenariosTest.class,
             "aSnapshotDoesNotKeepADeadLeaderAlive",
             "leads"),
         swarm(S3Mutants.noSeal(), 1),

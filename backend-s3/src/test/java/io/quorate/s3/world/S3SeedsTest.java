@@ -4,7 +4,6 @@ package io.quorate.s3.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.PinnedSeeds;
 import io.quorate.sim.contract.SwarmContract;
@@ -63,8 +62,7 @@ final class S3SeedsTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {208, 1189})
   void seedsThatOnceFailed(long seed) {
-    SimResult result = PinnedSeeds.replay(SWARM.seed(seed));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.seed(seed));
   }
 
   @Test

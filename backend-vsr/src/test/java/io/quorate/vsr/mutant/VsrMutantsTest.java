@@ -19,14 +19,11 @@ import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
 import io.quorate.vsr.protocol.StateTransferTest;
 import io.quorate.vsr.story.DamagedLogStoriesTest;
-import io.quorate.vsr.story.FullDiskStoriesTest;
 import io.quorate.vsr.story.LostDiskAndMembersTest;
-import io.quorate.vsr.story.MemberStoriesTest;
-import io.quorate.vsr.story.OutboxStoriesTest;
 import io.quorate.vsr.story.RecoveryStoriesTest;
 import io.quorate.vsr.story.RemovedPrimaryTest;
 import io.quorate.vsr.story.ViewChangeStoriesTest;
-import io.quorate.vsr.story.VsrTimeTest;
+import io.quorate.vsr.story.VsrScenariosTest;
 import io.quorate.vsr.world.VsrWorlds;
 import java.time.Duration;
 import java.util.List;
@@ -119,7 +116,7 @@ final class VsrMutantsTest implements MutantSuite {
             "OVERLOADED"),
         story(
             OutboxMutants.beforeBarrier(),
-            OutboxStoriesTest.class,
+            VsrScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
         swarm(OutboxMutants.onFollower(), 2),
@@ -127,7 +124,7 @@ final class VsrMutantsTest implements MutantSuite {
         swarm(OutboxMutants.effectsNotSaved(), 3),
         story(
             VsrMutants.clockBeforeQueues(),
-            VsrTimeTest.class,
+            VsrScenariosTest.class,
             "aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead",
             "stale read"),
         story(
@@ -137,12 +134,12 @@ final class VsrMutantsTest implements MutantSuite {
             "expected: 1L"),
         story(
             VsrMutants.wallClockBelieved(),
-            VsrTimeTest.class,
+            VsrScenariosTest.class,
             "clocksThatAreSetAheadAndBackEndNoLivingSession",
             "did not succeed"),
         story(
             VsrMutants.fullPrimaryStays(),
-            FullDiskStoriesTest.class,
+            VsrScenariosTest.class,
             "aFullLeaderHandsOver",
             "another leads"),
         swarm(VsrMutants.commitBeforeQuorum(), 2),
@@ -247,7 +244,7 @@ final class VsrMutantsTest implements MutantSuite {
   }
 
   private static MutantCase member(SourceMutant mutant, String story, String found) {
-    return story(mutant, MemberStoriesTest.class, story, found);
+    return story(mutant, VsrScenariosTest.class, story, found);
   }
 
   private static MutantCase takeover(SourceMutant mutant, long seed, String found) {

@@ -16,6 +16,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
@@ -33,24 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Checkpoints (VRR §5.1): at the same ops everywhere, of the same state. */
 public final class CheckpointStoriesTest {
   /** So many bytes of log between checkpoints that a few dozen ops bring one. */
-  static final RuntimeLimits OFTEN = often();
-
-  private static RuntimeLimits often() {
-    RuntimeLimits d = RuntimeLimits.DEFAULT;
-    return new RuntimeLimits(
-        d.commandBytesMax(),
-        d.inFlightBytesMax(),
-        d.batchBytesMax(),
-        d.batchCommandsMax(),
-        d.readsWaitingMax(),
-        d.readTimeout(),
-        d.inboxMessagesMax(),
-        d.applyBacklogBytesMax(),
-        3_000,
-        2,
-        1_000,
-        d.sessionsMax());
-  }
+  static final RuntimeLimits OFTEN = DamagedLogStories.limits(3_000, 2, 1_000);
 
   private static TreeSet<Long> checkpoints(SimNode node) {
     return new TreeSet<>(node.disk().snapshotSlots());

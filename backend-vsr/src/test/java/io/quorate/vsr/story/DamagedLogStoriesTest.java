@@ -2,6 +2,8 @@
 
 package io.quorate.vsr.story;
 
+import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
+import static io.quorate.sim.contract.DamagedLogStories.rot;
 import static io.quorate.vsr.story.Turns.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,21 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Ops rot on the disks of replicas; whoever has them whole gives them back. */
 public final class DamagedLogStoriesTest {
 
-  private static void rot(SimNode node, long... ops) {
-    for (long op : ops) {
-      assertThat(node.disk().rotEntry(op, 900)).isTrue();
-    }
-  }
-
-  private static void checkMended(Scenario s) {
-    s.until(
-        () -> s.cluster().nodes().stream().allMatch(n -> n.disk().damaged().isEmpty()),
-        SOON,
-        "all disks are whole again");
-    s.check();
-    assertThat(s.count("node.halted by storage")).isZero();
-  }
-
   @Test // what is damaged on a backup is fetched, and applied only then
   public void aBackupIsMended() {
     Turns t = Turns.start(3, 11);
@@ -48,7 +35,7 @@ public final class DamagedLogStoriesTest {
     rot(backup, 5, 6, 7, 20, backup.disk().lastSlot());
     s.puts(1, 5, 100);
     s.restart(backup);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test
@@ -69,7 +56,7 @@ public final class DamagedLogStoriesTest {
     s.restart(next);
     t.untilAnotherLeads(t.primary(0));
     s.puts(2, 5, 100);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   private static boolean hasCheckpoint(@Nullable Entry entry) {
@@ -121,7 +108,7 @@ public final class DamagedLogStoriesTest {
     assertThat(s.count("note.vsr §4.1 resigns")).isPositive();
     s.until(() -> next.disk().damaged().isEmpty(), SOON, "it was sent a snapshot");
     s.restart(old);
-    checkMended(s);
+    checkRepaired(s);
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
@@ -140,7 +127,7 @@ public final class DamagedLogStoriesTest {
     rot(s.node(3), s.node(3).disk().lastSlot());
     s.cluster().nodes().forEach(s::restart);
     s.puts(2, 5, 100);
-    checkMended(s);
+    checkRepaired(s);
   }
 
   @Test // two of three copies are damaged: no nack quorum, so wait and never lie
@@ -183,6 +170,6 @@ public final class DamagedLogStoriesTest {
     s.cluster().nodes().forEach(s::restart);
     t.untilAnotherLeads();
     s.until(lost.get(0)::isDone, Duration.ofSeconds(20), "the client learns what became of it");
-    checkMended(s);
+    checkRepaired(s);
   }
 }

@@ -4,22 +4,19 @@ package io.quorate.vsr.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sim.SimResult;
-import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.FlexibleQuorumContract;
 import io.quorate.sim.contract.PinnedSeeds;
 import io.quorate.sim.contract.SwarmContract;
-import io.quorate.sim.trace.TraceKind;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole groups under seeded faults. A seed that fails here becomes a story before it is mended. */
-final class VsrSeedsTest implements SwarmContract {
+final class VsrSeedsTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(10));
 
@@ -54,44 +51,11 @@ final class VsrSeedsTest implements SwarmContract {
 
   @Test
   void electionStormsHoldMessagesAcrossLostDisks() {
-    StringBuilder script = new StringBuilder("time 160s\nclients 1\n");
-    for (int storm = 0; storm < 16; storm++) {
-      script.append("at " + 10 * storm + "s election-storm by " + storm + "\n");
-    }
-    SimResult result = SWARM.run(SimScript.parse(script.toString()));
-    assertThat(result.failure()).as(result.report()).isNull();
-    assertThat(result.coverage())
+    assertThat(SwarmContract.electionStorms(SWARM))
         .containsKeys(
             "storm.held until the receiver gets another election message",
             "storm.held until the sender has restarted and follows a leader",
             "node.disk lost");
-  }
-
-  @Test
-  void seedsDrawQuorumsBelowAndAboveAMajority() {
-    Simulation five = SWARM.nodes(5);
-    assertThat(LongStream.rangeClosed(1, 100).mapToObj(seed -> five.seed(seed).plan().quorum()))
-        .containsOnly(0, 2, 4);
-  }
-
-  @Test
-  void twoOfFiveCommitWithAQuorumOfTwo() {
-    String script =
-        """
-        time 3s
-        nodes 5
-        quorum 2
-        at 1s crash follower
-        at 1s crash follower
-        at 1s crash follower
-        """;
-    SimResult result = SWARM.capture().run(SimScript.parse(script));
-    assertThat(result.failure()).as(result.report()).isNull();
-    assertThat(result.trace())
-        .anyMatch(line ->
-            line.kind() == TraceKind.COMMIT
-                && line.nanos() > 2_000_000_000L
-                && line.nanos() < 3_000_000_000L);
   }
 
   /** Members come and go while replicas do, and at the worst moments. */
@@ -114,8 +78,7 @@ final class VsrSeedsTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {195, 217, 524, 140091})
   void seedsThatOnceFailed(long seed) {
-    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(60)).seed(seed));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
   }
 
   // Disks are not damaged for good here: with such quorums that may leave nobody to begin a view.
@@ -131,7 +94,6 @@ final class VsrSeedsTest implements SwarmContract {
   /** A backup waited for an op that was damaged on its primary, and in snapshots elsewhere. */
   @Test
   void aPrimaryThatCannotFeedABackupLetsAnotherOneLead() {
-    SimResult result = PinnedSeeds.replay(SWARM.time(Duration.ofSeconds(60)).seed(50410));
-    assertThat(result.failure()).as(result.report()).isNull();
+    PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(50410));
   }
 }

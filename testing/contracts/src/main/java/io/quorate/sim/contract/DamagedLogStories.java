@@ -69,13 +69,33 @@ public final class DamagedLogStories {
       Scenario shorter = Scenario.of(backend.get()).start();
       recover(shorter, loseTruncation(shorter, 2, 10), starts);
     }
-    Scenario s = Scenario.of(backend.get()).limits(frequentSnapshots()).start();
+    RuntimeLimits frequentSnapshots = limits(3_000, 2, RuntimeLimits.DEFAULT.tailBytesMax());
+    Scenario s = Scenario.of(backend.get()).limits(frequentSnapshots).start();
     SimNode node = loseTruncation(s, 2, 40);
     assertThat(node.disk().snapshotSlots().getLast()).isGreaterThan(node.disk().lastSlot());
     recover(s, node, 1);
   }
 
-  private static RuntimeLimits frequentSnapshots() {
+  /** Damages entries on the disk of a replica. */
+  public static void rot(SimNode node, long... slots) {
+    for (long slot : slots) {
+      assertThat(node.disk().rotEntry(slot, 900)).isTrue();
+    }
+  }
+
+  /** Waits until no disk is damaged, and checks that no replica had to stop. */
+  public static void checkRepaired(Scenario s) {
+    s.until(
+        () -> s.cluster().nodes().stream().allMatch(node -> node.disk().damaged().isEmpty()),
+        SOON,
+        "all disks are whole again");
+    s.check();
+    assertThat(s.count("node.halted by storage")).isZero();
+    assertThat(s.count("disk.start refused")).isZero();
+  }
+
+  /** Returns the default limits with other settings for snapshots and the log in memory. */
+  public static RuntimeLimits limits(long snapshotEveryLogBytes, int kept, long tailBytesMax) {
     RuntimeLimits d = RuntimeLimits.DEFAULT;
     return new RuntimeLimits(
         d.commandBytesMax(),
@@ -86,9 +106,9 @@ public final class DamagedLogStories {
         d.readTimeout(),
         d.inboxMessagesMax(),
         d.applyBacklogBytesMax(),
-        /* snapshotEveryLogBytes= */ 3_000,
-        d.snapshotsKept(),
-        d.tailBytesMax(),
+        snapshotEveryLogBytes,
+        kept,
+        tailBytesMax,
         d.sessionsMax());
   }
 

@@ -2,6 +2,8 @@
 
 package io.quorate.sim.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import java.util.Set;
@@ -12,11 +14,13 @@ public final class PinnedSeeds {
 
   private PinnedSeeds() {}
 
-  /** Runs a seed without the later families, which would lead it away from its bug. */
-  public static SimResult replay(Simulation simulation) {
-    return simulation.run(
-        simulation.plan().faults().stream()
-            .filter(fault -> !LATER_FAMILIES.contains(fault.kind().family()))
-            .toList());
+  /** Checks a seed without the later families, which would lead it away from its bug. */
+  public static void assertPasses(Simulation simulation) {
+    SimResult result =
+        simulation.run(
+            simulation.plan().faults().stream()
+                .filter(fault -> !LATER_FAMILIES.contains(fault.kind().family()))
+                .toList());
+    assertThat(result.failure()).as(result.report()).isNull();
   }
 }

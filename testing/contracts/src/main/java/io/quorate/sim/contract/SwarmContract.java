@@ -108,4 +108,15 @@ public interface SwarmContract {
     assertThat(met).doesNotContainKey("search.undecided");
     return met;
   }
+
+  /** Runs sixteen election storms, checks the result, and returns the coverage counters. */
+  static Map<String, Long> electionStorms(Simulation simulation) {
+    StringBuilder script = new StringBuilder("time 160s\nclients 1\n");
+    for (int storm = 0; storm < 16; storm++) {
+      script.append("at " + 10 * storm + "s election-storm by " + storm + "\n");
+    }
+    SimResult result = simulation.run(SimScript.parse(script.toString()));
+    assertThat(result.failure()).as(result.report()).isNull();
+    return result.coverage();
+  }
 }

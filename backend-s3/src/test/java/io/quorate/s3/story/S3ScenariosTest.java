@@ -3,23 +3,42 @@
 package io.quorate.s3.story;
 
 import io.quorate.s3.S3Config;
+import io.quorate.s3.world.S3SimPlugin;
+import io.quorate.s3.world.S3Worlds;
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.LostConnectionStories;
+import io.quorate.sim.contract.BackendContract;
 import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Connections that break tell of deaths, mostly. */
-public final class LostConnectionStoriesTest {
-  private static Scenario group() {
+/** Runs the shared scenarios on S3, and related ones that only apply to it. */
+public final class S3ScenariosTest implements BackendContract {
+  @Override
+  public SimBackend backend() {
+    return new S3SimPlugin().backend();
+  }
+
+  @Override
+  public SimBackend withDefaults() {
+    return S3Worlds.with(Bucketful.config());
+  }
+
+  @Override
+  public SimBackend withLeases() {
+    return S3Worlds.with(Bucketful.leases(Duration.ofSeconds(1)));
+  }
+
+  @Override
+  public Scenario group() {
     return Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM).scenario();
   }
 
-  @Test
-  public void aDeadLeaderIsMissedAtOnce() {
-    LostConnectionStories.aDeadLeaderIsMissedAtOnce(group(), Duration.ofMillis(1_000));
+  @Override
+  public Duration failoverMax() {
+    return Duration.ofSeconds(1);
   }
 
   @Test // followers first see the new root when they suspect its writer
@@ -37,15 +56,5 @@ public final class LostConnectionStoriesTest {
 
     s.untilAnotherLeads(Duration.ofSeconds(1), old);
     s.check();
-  }
-
-  @Test
-  public void whoIsHeardStays() {
-    LostConnectionStories.whoIsHeardStays(group());
-  }
-
-  @Test
-  public void breakingConnectionsLeaveALeader() {
-    LostConnectionStories.breakingConnectionsLeaveALeader(group());
   }
 }

@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The scenarios that every backend must pass: pauses, clock steps, timers and lost connections. */
+public interface BackendContract extends DivergenceContract {
+  /** Returns the backend with its default settings. */
+  SimBackend withDefaults();
+
+  /** Returns the backend with lease reads enabled. */
+  SimBackend withLeases();
+
+  /** Starts three replicas and waits for a leader. */
+  Scenario group();
+
+  /** Returns how long a failover may take after the leader's connections have closed. */
+  default Duration failoverMax() {
+    return Duration.ofMillis(60);
+  }
+
+  @Test
+  default void aLeaderThatWasStoppedInsideATurnServesNoOldBoundedRead() {
+    TimeStories.stoppedLeader(this::withDefaults, ReadConsistency.bounded(Duration.ofMillis(200)));
+  }
+
+  @Test
+  default void aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead() {
+    TimeStories.stoppedLeader(this::withLeases, ReadConsistency.LEASE);
+  }
+
+  @Test
+  default void aGroupOfOneThatWasStoppedForgetsNobodyWhoLives() {
+    TimeStories.stoppedAlone(this::withDefaults);
+  }
+
+  @Test
+  default void clocksThatAreSetAheadAndBackEndNoLivingSession() {
+    TimeStories.clocksThatAreSet(this::withDefaults, Duration.ofDays(730));
+  }
+
+  @Test
+  default void clocksThatAreSetBackAndAheadEndNoLivingSession() {
+    TimeStories.clocksThatAreSet(this::withDefaults, Duration.ofHours(-2));
+  }
+
+  @Test
+  default void aLeaderThatCannotProveItAttemptsNothing() {
+    OutboxStories.aLeaderThatCannotProveItAttemptsNothing(backend().ordinarily());
+  }
+
+  @Test
+  default void aTimerFiresInAnIdleGroupWhereverClocksAreSet() {
+    OutboxStories.aTimerFiresInAnIdleGroupWhereverClocksAreSet(backend().ordinarily());
+  }
+
+  @Test
+  default void aDeadLeaderIsMissedAtOnce() {
+    LostConnectionStories.aDeadLeaderIsMissedAtOnce(group(), failoverMax());
+  }
+
+  @Test
+  default void whoIsHeardStays() {
+    LostConnectionStories.whoIsHeardStays(group());
+  }
+
+  @Test
+  default void breakingConnectionsLeaveALeader() {
+    LostConnectionStories.breakingConnectionsLeaveALeader(group());
+  }
+}

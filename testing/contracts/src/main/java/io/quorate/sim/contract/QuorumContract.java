@@ -1,0 +1,74 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.scenario.Scenario;
+import org.junit.jupiter.api.Test;
+
+/** The scenarios for a backend that keeps its log on the disks of a quorum. */
+public interface QuorumContract extends BackendContract, MemberStories, DisasterStories {
+  /** Returns a backend that sends entries one by one, so that a restart can fall between two. */
+  SimBackend withSingleEntries();
+
+  /** Returns true if a voter redirects waiting commands before the election has ended. */
+  default boolean redirectsDuringElection() {
+    return true;
+  }
+
+  @Override
+  default Scenario group() {
+    return Scenario.of(withDefaults()).seed(7).start();
+  }
+
+  @Test
+  default void whatAFollowerHearsAfterAStopIsAPromiseFromThen() {
+    TimeStories.stoppedFollower(this::withLeases);
+  }
+
+  @Test
+  default void commandsWaitForTheNextLeader() {
+    boolean early = LostConnectionStories.commandsWaitForTheNextLeader(group(), failoverMax());
+    assertThat(early || !redirectsDuringElection()).as("redirected during the election").isTrue();
+  }
+
+  @Test
+  default void aFullLeaderHandsOver() {
+    FullDiskStories.aFullLeaderHandsOver(group());
+  }
+
+  @Test
+  default void aFullFollowerSlowsNobody() {
+    FullDiskStories.aFullFollowerSlowsNobody(group());
+  }
+
+  @Test
+  default void aFullDiskThatIsReplacedIsFedAgain() {
+    FullDiskStories.aFullDiskThatIsReplacedIsFedAgain(group());
+  }
+
+  @Test
+  default void allFullServeReads() {
+    FullDiskStories.allFullServeReads(group());
+  }
+
+  @Test
+  default void aFullMajorityIsNamed() {
+    FullDiskStories.aFullMajorityIsNamed(group());
+  }
+
+  @Test
+  default void aSecondRestartProvesNothing() {
+    restartTwiceAfter("lose-tail");
+  }
+
+  /** Runs {@link LostMemoryStories#aSecondRestartProvesNothing} with three seeds. */
+  default void restartTwiceAfter(String fault) {
+    for (long seed = 1; seed <= 3; seed++) {
+      Scenario s = Scenario.of(withSingleEntries()).seed(seed).start();
+      LostMemoryStories.aSecondRestartProvesNothing(s, fault);
+    }
+  }
+}
