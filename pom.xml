@@ -470,6 +470,16 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <executions>
+            <execution>
+              <id>test-jar</id>
+              <configuration>
+                <!-- Maven resolves this jar even with -Dmaven.test.skip, so build an empty one. -->
+                <skip>false</skip>
+                <forceCreation>true</forceCreation>
+              </configuration>
+            </execution>
+          </executions>
           <configuration>
             <archive>
               <manifestEntries>

@@ -49,11 +49,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <!-- Maven resolves this jar even with -Dmaven.test.skip, so build an empty one. -->
-              <skip>false</skip>
-              <forceCreation>true</forceCreation>
-            </configuration>
           </execution>
         </executions>
       </plugin>

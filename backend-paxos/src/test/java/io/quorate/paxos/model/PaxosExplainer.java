@@ -4,8 +4,6 @@ package io.quorate.paxos.model;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.SnapshotRef;
@@ -18,10 +16,8 @@ import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.model.Specification.Cast;
 import io.quorate.paxos.model.Specification.Replica;
 import io.quorate.paxos.protocol.log.HardState;
+import io.quorate.sim.fixture.LogExplainer;
 import io.quorate.sim.refinement.Chain;
-import io.quorate.sim.refinement.Disk;
-import io.quorate.sim.refinement.Explainer;
-import io.quorate.sim.refinement.Logs;
 import io.quorate.sim.refinement.StepEffects;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,99 +26,67 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Explains each step of each replica of one group by actions of the specification. */
-final class PaxosExplainer implements Explainer {
-  private final Map<NodeId, Disk> disks = new HashMap<>();
+final class PaxosExplainer extends LogExplainer<Specification> {
   private final Map<NodeId, HardState> hardStates = new HashMap<>();
-  private @Nullable Logs logs;
-  private @Nullable Specification known;
-  private long steps;
 
-  /** How many steps were explained. */
-  long steps() {
-    return steps;
-  }
-
-  private Specification specification() {
-    Specification made = known;
-    if (made == null) {
-      throw new IllegalStateException("nobody has started yet");
-    }
-    return made;
-  }
-
-  private Logs logs() {
-    Logs made = logs;
-    if (made == null) {
-      throw new IllegalStateException("nobody has started yet");
-    }
-    return made;
-  }
-
-  private Disk disk(NodeId node) {
-    return disks.computeIfAbsent(node, name -> new Disk(specification().empty()));
+  PaxosExplainer() {
+    super(Specification::new);
   }
 
   @Override
-  public void restoring(NodeId node, Configuration founders, DurableState found) {
-    if (known == null) {
-      Chain empty = Chain.empty(founders);
-      logs = new Logs(empty);
-      known = new Specification(empty);
-    }
-    disk(node).restart(found);
+  protected void restart(NodeId node, DurableState found) {
     byte[] bytes = found.hardState();
     HardState state = bytes == null ? HardState.NONE : HardState.decode(bytes);
     hardStates.put(node, state);
     Chain log = disk(node).durable();
     SnapshotRef snapshot = found.snapshot();
     long commit = snapshot == null ? 0 : snapshot.slot();
-    specification().restart(node, state.promised(), state.to(), log, accepted(state, log, commit));
+    specification.restart(node, state.promised(), state.to(), log, accepted(state, log, commit));
     if (snapshot != null) {
-      specification().learn(node, logs().of(snapshot.hash()));
+      specification.learn(node, logs.of(snapshot.hash()));
     }
   }
 
   @Override
   public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
-    steps++;
     if (event != null) {
       hear(node, event);
     }
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     Chain log = replica.log;
     HardState state = hardStates.getOrDefault(node, HardState.NONE);
     for (DurableWrite write : seen.writes()) {
-      log = logs().after(log, write);
+      log = logs.after(log, write);
       disk(node).write(write, log);
       byte[] bytes = write.hardState();
       state = bytes == null ? state : HardState.decode(bytes);
     }
     hardStates.put(node, state);
     if (after.role() != Role.LEADER) {
-      specification().stepDown(node);
+      specification.stepDown(node);
     }
     ballot(node, state, log, after.commitSlot());
     if (replica.leads && !log.equals(replica.log)) {
-      specification().onSubmitted(node, log);
+      specification.onSubmitted(node, log);
     }
-    specification().accept(node, log, accepted(state, log, after.commitSlot()), after.commitSlot());
+    specification.accept(node, log, accepted(state, log, after.commitSlot()), after.commitSlot());
     if (after.role() == Role.LEADER && !replica.leads) {
-      specification().lead(node);
+      specification.lead(node);
     }
     if (after.commitSlot() > replica.commit) {
       decide(node, log, after.commitSlot());
     }
     seen.sent().forEach(message -> leave(node, message, disk(node).durable()));
     seen.released().forEach(message -> leave(node, message, disk(node).last()));
-    compare(node, after);
+    compare(after, replica.promised, replica.log, replica.commit, replica.leads);
   }
 
   private void hear(NodeId node, Event event) {
     if (event instanceof Event.Received received) {
       if (received.message() instanceof Promise promise) {
-        specification().hearPromise(node, received.from(), promise);
+        specification.hearPromise(node, received.from(), promise);
       } else if (received.message() instanceof Accepted answer) {
-        specification().hearAccepted(node, received.from(), answer);
+        specification.hearAccepted(node, received.from(), answer);
       }
     } else if (event instanceof Event.Persisted persisted) {
       disk(node).persisted(persisted.token());
@@ -130,21 +94,21 @@ final class PaxosExplainer implements Explainer {
   }
 
   private void ballot(NodeId node, HardState state, Chain log, long commit) {
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     NodeId to = state.to();
     if (state.promised() > replica.promised && node.equals(to)) {
-      specification().take(node, state.promised(), log, commit);
+      specification.take(node, state.promised(), log, commit);
     } else if (state.promised() != replica.promised || (to != null && !to.equals(replica.to))) {
-      specification().promise(node, state.promised(), to);
+      specification.promise(node, state.promised(), to);
     }
   }
 
   private void decide(NodeId node, Chain log, long commit) {
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     if (replica.leads) {
-      specification().count(node, commit, disk(node).durable());
+      specification.count(node, commit, disk(node).durable());
     } else {
-      specification().learn(node, log.upTo(commit));
+      specification.learn(node, log.upTo(commit));
     }
   }
 
@@ -160,7 +124,7 @@ final class PaxosExplainer implements Explainer {
     }
     for (HardState.Ahead each : state.ahead()) {
       if (each.entry().slot() > commit) {
-        Cast cast = new Cast(each.ballot(), logs().of(each.entry().hash()));
+        Cast cast = new Cast(each.ballot(), logs.of(each.entry().hash()));
         accepted.merge(
             each.entry().slot(), cast, (one, other) -> one.in() > other.in() ? one : other);
       }
@@ -170,32 +134,11 @@ final class PaxosExplainer implements Explainer {
 
   private void leave(NodeId node, Outgoing message, Chain onDisk) {
     if (message.message() instanceof Prepare question) {
-      specification().prepare(node, question);
+      specification.prepare(node, question);
     } else if (message.message() instanceof Promise promise) {
-      specification().tell(node, promise);
+      specification.tell(node, promise);
     } else if (message.message() instanceof Accepted said) {
-      specification().acknowledge(node, said, onDisk);
-    }
-  }
-
-  private void compare(NodeId node, ReplicaStatus after) {
-    Replica replica = specification().replica(node);
-    boolean same =
-        after.epoch() == replica.promised
-            && after.lastSlot() == replica.log.slot()
-            && after.commitSlot() == replica.commit
-            && (after.role() == Role.LEADER) == replica.leads;
-    if (!same) {
-      throw new InvariantViolation(
-          node
-              + " is not where Paxos.tla sees it, in ballot "
-              + replica.promised
-              + " with the "
-              + replica.log
-              + ", committed "
-              + replica.commit
-              + ": "
-              + after);
+      specification.acknowledge(node, said, onDisk);
     }
   }
 }

@@ -68,10 +68,6 @@ final class Specification {
     this.decided = empty;
   }
 
-  Chain empty() {
-    return empty;
-  }
-
   Replica replica(NodeId node) {
     return replicas.computeIfAbsent(node, name -> new Replica(empty));
   }

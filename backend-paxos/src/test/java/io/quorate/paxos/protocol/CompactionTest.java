@@ -11,6 +11,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
+import io.quorate.sim.contract.LogFixture;
 import org.junit.jupiter.api.Test;
 
 /** What a leader keeps of its log for an acceptor that needs a snapshot. */
@@ -21,17 +22,7 @@ public final class CompactionTest {
   private long snapshot() {
     long slot = leader.propose("x").persist().status().lastSlot();
     Entry last = leader.entry(slot);
-    SnapshotRef saved =
-        new SnapshotRef(
-            "s" + slot,
-            slot,
-            last.epoch(),
-            last.hash(),
-            last.lastIndex(),
-            last.timeFloorNanos(),
-            new byte[0],
-            4,
-            new byte[32]);
+    SnapshotRef saved = LogFixture.snapshotAt(last, new byte[0], 4);
     leader.accepted(N2, slot).step(new Event.Applied(slot));
     leader.step(new Event.SnapshotSaved(saved)).persist();
     return slot;

@@ -79,7 +79,7 @@ public final class ProposeTest {
     f.receive(N3, promise(ballot, vote(1, 3, 3)));
     assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
     f.receive(N3, new Fetched(ballot, entries(3))).persist();
-    assertThat(text(f.entry(1))).isEqualTo("slot 1 of ballot 3");
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
   @Test // Rule: Propose what was accepted last
@@ -88,7 +88,7 @@ public final class ProposeTest {
     long ballot = f.bid();
     f.receive(N3, promise(ballot, vote(1, 1, 1))).persist();
     assertThat(f.sentTo(N3, Fetch.class)).isEmpty();
-    assertThat(text(f.entry(1))).isEqualTo("slot 1 of ballot 3");
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
   @Test // PMS: the leader learns what it has missed before it goes on
@@ -241,7 +241,7 @@ public final class ProposeTest {
 
     f.receive(N3, new Fetched(ballot, entries(2))).persist();
     assertThat(f.out().commits).containsExactly(1L);
-    assertThat(text(f.entry(1))).isEqualTo("slot 1 of ballot 2");
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 2");
   }
 
   @Test // Rule: Learn only what the sender knows to be decided

@@ -4,8 +4,6 @@ package io.quorate.raft.model;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
@@ -17,98 +15,69 @@ import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.VoteReply;
 import io.quorate.raft.model.Specification.Replica;
 import io.quorate.raft.protocol.log.HardState;
+import io.quorate.sim.fixture.LogExplainer;
 import io.quorate.sim.refinement.Chain;
-import io.quorate.sim.refinement.Disk;
-import io.quorate.sim.refinement.Explainer;
-import io.quorate.sim.refinement.Logs;
 import io.quorate.sim.refinement.StepEffects;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Explains each step of each replica of one group by actions of the specification. */
-final class RaftExplainer implements Explainer {
+final class RaftExplainer extends LogExplainer<Specification> {
 
-  private final Map<NodeId, Disk> disks = new HashMap<>();
-  private @Nullable Logs logs;
-  private @Nullable Specification known;
-  private long steps;
-
-  /** How many steps were explained. */
-  long steps() {
-    return steps;
-  }
-
-  private Specification specification() {
-    Specification made = known;
-    if (made == null) {
-      throw new IllegalStateException("nobody has started yet");
-    }
-    return made;
-  }
-
-  private Disk disk(NodeId node) {
-    return disks.computeIfAbsent(node, name -> new Disk(specification().empty()));
+  RaftExplainer() {
+    super(Specification::new);
   }
 
   @Override
-  public void restoring(NodeId node, Configuration founders, DurableState found) {
-    if (known == null) {
-      Chain empty = Chain.empty(founders);
-      logs = new Logs(empty);
-      known = new Specification(empty);
-    }
-    disk(node).restart(found);
+  protected void restart(NodeId node, DurableState found) {
     byte[] bytes = found.hardState();
     HardState state = bytes == null ? HardState.NONE : HardState.decode(bytes);
-    specification().restart(node, state.term(), state.votedFor(), disk(node).durable());
+    specification.restart(node, state.term(), state.votedFor(), disk(node).durable());
     SnapshotRef snapshot = found.snapshot();
     if (snapshot != null) {
-      specification().beginBehind(node, logs.of(snapshot.hash()));
+      specification.beginBehind(node, logs.of(snapshot.hash()));
     }
   }
 
   @Override
   public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
-    steps++;
     if (event != null) {
       hear(node, event);
     }
     elect(node, seen);
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     if (seen.led() > 0 && seen.led() == replica.term && !replica.leads) {
-      specification().lead(node);
+      specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
-      specification().advanceCommit(node, seen.committed()); // what it appends may rest on that
+      specification.advanceCommit(node, seen.committed()); // what it appends may rest on that
     }
     seen.writes().forEach(write -> write(node, write));
     if (seen.committed() > replica.commit) {
-      specification().learnCommit(node, seen.committed());
+      specification.learnCommit(node, seen.committed());
     }
     if (after.role() != Role.LEADER) {
-      specification().stepDown(node);
+      specification.stepDown(node);
     }
     seen.sent().forEach(message -> leave(node, message, disk(node).durable()));
     seen.released().forEach(message -> leave(node, message, disk(node).last()));
-    compare(node, after);
+    compare(after, replica.term, replica.log, replica.commit, replica.leads);
   }
 
   private void hear(NodeId node, Event event) {
     if (event instanceof Event.Received received) {
       if (received.message() instanceof VoteReply reply && reply.granted()) {
-        specification().hearVote(node, received.from(), reply.term());
+        specification.hearVote(node, received.from(), reply.term());
       } else if (received.message() instanceof AppendOk ok) {
-        specification().hearMatch(node, received.from(), ok.term(), ok.match());
+        specification.hearMatch(node, received.from(), ok.term(), ok.match());
       }
     } else if (event instanceof Event.Persisted persisted) {
       disk(node).persisted(persisted.token());
-      specification().onPersisted(node, disk(node).durable());
+      specification.onPersisted(node, disk(node).durable());
     }
   }
 
   private void elect(NodeId node, StepEffects seen) {
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     for (DurableWrite write : seen.writes()) {
       byte[] bytes = write.hardState();
       HardState state = bytes == null ? null : HardState.decode(bytes);
@@ -117,55 +86,34 @@ final class RaftExplainer implements Explainer {
       }
       NodeId vote = state.votedFor();
       if (state.term() > replica.term && node.equals(vote)) {
-        specification().startVote(node, state.term());
+        specification.startVote(node, state.term());
       } else if (state.term() > replica.term) {
-        specification().enterTerm(node, state.term());
+        specification.enterTerm(node, state.term());
       }
       if (vote != null && !vote.equals(replica.vote)) {
-        specification().onRequestVote(node, vote);
+        specification.onRequestVote(node, vote);
       }
     }
   }
 
   private void write(NodeId node, DurableWrite write) {
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     LogBase base = write.base();
     if (base != null && base.slot() > replica.commit) {
-      specification().beginBehind(node, logs.of(base.hash()));
+      specification.beginBehind(node, logs.of(base.hash()));
     }
     Chain log = logs.after(replica.log, write);
     if (!log.equals(replica.log) && replica.leads) {
-      specification().onSubmitted(node, log);
+      specification.onSubmitted(node, log);
     } else if (!log.equals(replica.log)) {
-      specification().onAppend(node, log);
+      specification.onAppend(node, log);
     }
     disk(node).write(write, log);
   }
 
   private void leave(NodeId node, Outgoing message, Chain onDisk) {
     if (message.message() instanceof AppendOk ok) {
-      specification().acknowledge(node, ok.match(), onDisk);
-    }
-  }
-
-  private void compare(NodeId node, ReplicaStatus after) {
-    Replica replica = specification().replica(node);
-    boolean same =
-        after.epoch() == replica.term
-            && after.lastSlot() == replica.log.slot()
-            && after.commitSlot() == replica.commit
-            && (after.role() == Role.LEADER) == replica.leads;
-    if (!same) {
-      throw new InvariantViolation(
-          node
-              + " is not where Raft.tla sees it, in term "
-              + replica.term
-              + " with the "
-              + replica.log
-              + ", committed "
-              + replica.commit
-              + ": "
-              + after);
+      specification.acknowledge(node, ok.match(), onDisk);
     }
   }
 }

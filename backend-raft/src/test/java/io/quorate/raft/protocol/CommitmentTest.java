@@ -82,7 +82,7 @@ class CommitmentTest {
     s1.acknowledge(N2, 2).acknowledge(N3, 2); // (c): S1, S2, S3 have slot 2 of term 2
     assertThat(s1.out().commits).isEmpty();
     s1.receive(N5, append(5, 1, 1, 1, 3)).persist(); // (d): S5 leads with slot 2 of term 3
-    assertThat(s1.logTerms()).containsExactly(1L, 3L);
+    assertThat(s1.epochs()).containsExactly(1L, 3L);
     assertThat(s1.lastTo(N5, AppendOk.class).match()).isEqualTo(2);
   }
 
@@ -105,7 +105,7 @@ class CommitmentTest {
   void leaderNeverRewritesItsOwnLog() {
     Fixture leader = Fixture.ofThree().log(1, 2).start().lead().persist();
     leader.receive(N2, new AppendReject(3, 2, 1, 1, 5, 0)).propose("x").persist();
-    assertThat(leader.logTerms()).startsWith(1L, 2L, 3L);
+    assertThat(leader.epochs()).startsWith(1L, 2L, 3L);
     assertThat(leader.out().writes).allSatisfy(w -> assertThat(w.truncateFrom()).isZero());
   }
 

@@ -8,6 +8,8 @@ import static io.quorate.raft.protocol.Fixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
+import io.quorate.core.log.DurableWrite;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a replica knew to be committed before it restarted. */
@@ -36,7 +38,7 @@ public final class CommittedBeforeTest {
   public void committedEntriesThatAreGoneMakeTheEndUncertain() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).start();
     replica.receive(N2, append(1, 3, 3, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 3, 1, 1, 1));
-    replica.persist().disk().truncateFrom(3);
+    replica.persist().write(new DurableWrite(0, null, 3, null, List.of()));
     replica.crashAndStart();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
   }

@@ -368,7 +368,7 @@ public class ElectionTest {
   @Test
   void leaderBeginsWithAnEntryOfItsTerm() {
     Fixture replica = Fixture.ofThree().log(1, 2).start().lead();
-    assertThat(replica.logTerms()).containsExactly(1L, 2L, 3L, 3L);
+    assertThat(replica.epochs()).containsExactly(1L, 2L, 3L, 3L);
     assertThat(replica.entry(3).kind()).isEqualTo(io.quorate.core.log.EntryKind.TAKEOVER);
     assertThat(replica.lastTo(N2, Append.class).prevSlot()).isEqualTo(2);
     assertThat(replica.lastTo(N2, Append.class).entries()).hasSize(2);

@@ -43,7 +43,7 @@ class ReplicationTest {
   void acknowledgementWaitsForTheDisk() {
     Fixture follower = Fixture.ofThree().start();
     follower.receive(N2, append(1, 0, 0, 1, 1));
-    assertThat(follower.logTerms()).containsExactly(1L, 1L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L);
     assertThat(follower.sentTo(N2, AppendOk.class)).isEmpty();
     assertThat(follower.heldFor(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
     follower.persist();
@@ -66,7 +66,7 @@ class ReplicationTest {
     follower.receive(N2, append(1, 3, 0, 1, 1, 1, 1));
     assertThat(follower.sentTo(N2, AppendReject.class))
         .containsExactly(new AppendReject(1, 3, 2, 1, 2, 1));
-    assertThat(follower.logTerms()).containsExactly(1L, 1L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L);
   }
 
   /** Figure 2, rules 3 and 4: a conflicting entry goes, with all after it; new ones follow. */
@@ -74,12 +74,12 @@ class ReplicationTest {
   void conflictGivesWay() {
     Fixture follower = Fixture.ofThree().log(1, 1, 2, 2, 2).start();
     follower.receive(N2, append(3, 2, 0, 1, 1, 3));
-    assertThat(follower.logTerms()).containsExactly(1L, 1L, 3L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L, 3L);
     assertThat(follower.out().writes.get(0).truncateFrom()).isEqualTo(3);
     assertThat(follower.status().durableSlot()).isEqualTo(2);
     follower.persist();
     assertThat(follower.status().durableSlot()).isEqualTo(3);
-    assertThat(follower.disk().lastSlot()).isEqualTo(3);
+    assertThat(follower.disk().open().recover(null, 1).head().slot()).isEqualTo(3);
   }
 
   /** Paper §5.3: a message that is shorter than the log is no conflict. */
@@ -87,7 +87,7 @@ class ReplicationTest {
   void shorterMessageTruncatesNothing() {
     Fixture follower = Fixture.ofThree().log(1, 1, 1, 1).start();
     follower.receive(N2, append(1, 0, 2, 0, new long[] {1, 1, 1, 1}));
-    assertThat(follower.logTerms()).containsExactly(1L, 1L, 1L, 1L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L, 1L, 1L);
     assertThat(follower.out().writes).as("only the term was new").isEmpty();
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
@@ -103,7 +103,7 @@ class ReplicationTest {
     follower.persist();
     assertThat(follower.sentTo(N2, AppendReject.class)).as("overtook the first").hasSize(1);
     follower.receive(N2, first).receive(N2, second).receive(N2, first).persist();
-    assertThat(follower.logTerms()).containsExactly(1L, 1L, 1L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
     assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(3);
     follower.receive(N2, second);
     assertThat(follower.out().writes).isEmpty();
@@ -179,7 +179,7 @@ class ReplicationTest {
       leader.receive(N2, rejected.get(0));
       follower.forget();
     }
-    assertThat(follower.logTerms()).as(name).isEqualTo(leader.logTerms());
+    assertThat(follower.epochs()).as(name).isEqualTo(leader.epochs());
     assertThat(follower.entry(12).hash()).isEqualTo(leader.entry(12).hash());
     assertThat(rejects).isLessThanOrEqualTo(3);
     assertThat(leader.status().peers().get(0).matchSlot()).isEqualTo(12);
@@ -331,7 +331,7 @@ class ReplicationTest {
     assertThat(load.from()).isEqualTo(2);
     assertThat(load.through()).isEqualTo(4);
     assertThat(leader.sentTo(N3, Append.class)).isEmpty();
-    List<Entry> loaded = leader.disk().read(load.from(), load.through(), load.bytesMax());
+    List<Entry> loaded = leader.disk().open().read(load.from(), load.through(), load.bytesMax());
     leader.step(new Event.Loaded(load.loadId(), loaded));
     assertThat(leader.lastTo(N3, Append.class).prevSlot()).isEqualTo(1);
     assertThat(leader.lastTo(N3, Append.class).throughSlot()).isEqualTo(4);

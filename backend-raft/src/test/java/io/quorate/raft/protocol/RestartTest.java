@@ -35,7 +35,7 @@ public final class RestartTest {
   void takesUpWhatIsOnDisk() {
     Fixture replica = Fixture.ofThree().log(1, 2, 2).hardState(4, N3).start();
     assertThat(replica.status().epoch()).isEqualTo(4);
-    assertThat(replica.logTerms()).containsExactly(1L, 2L, 2L);
+    assertThat(replica.epochs()).containsExactly(1L, 2L, 2L);
     assertThat(replica.status().commitSlot()).isZero();
     assertThat(replica.status().durableSlot()).isEqualTo(3);
   }
@@ -47,7 +47,7 @@ public final class RestartTest {
     replica.out().writes.clear();
     replica.out().held.clear();
     replica.crashAndStart();
-    assertThat(replica.logTerms()).isEmpty();
+    assertThat(replica.epochs()).isEmpty();
     assertThat(replica.status().epoch()).isZero();
   }
 
@@ -70,7 +70,7 @@ public final class RestartTest {
   void snapshotWithinTheLogCommitsThatFar() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).snapshot(snapshotOf(4, 1, 1)).start();
     assertThat(replica.status().commitSlot()).isEqualTo(2);
-    assertThat(replica.logTerms()).containsExactly(1L, 1L, 1L);
+    assertThat(replica.epochs()).containsExactly(1L, 1L, 1L);
     assertThat(replica.out().writes).isEmpty();
   }
 
@@ -78,9 +78,8 @@ public final class RestartTest {
   @Test
   void logWithoutItsSnapshotHalts() {
     Fixture replica = Fixture.ofThree();
-    replica
-        .disk()
-        .apply(new DurableWrite(0, null, 0, new LogBase(3, 1, snapshotOf(4, 1).hash()), List.of()));
+    replica.write(
+        new DurableWrite(0, null, 0, new LogBase(3, 1, snapshotOf(4, 1).hash()), List.of()));
     replica.start();
     assertThat(replica.out().halts).hasSize(1);
   }
@@ -89,7 +88,7 @@ public final class RestartTest {
   @Test
   void damagedHardStateHalts() {
     Fixture replica = Fixture.ofThree();
-    replica.disk().apply(new DurableWrite(0, new byte[] {1, 2, 3}, 0, null, List.of()));
+    replica.write(new DurableWrite(0, new byte[] {1, 2, 3}, 0, null, List.of()));
     assertThatThrownBy(replica::start)
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("keep this replica stopped");

@@ -144,7 +144,7 @@ public class SnapshotTest {
     assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(5);
     assertThat(follower.status().durableSlot()).isEqualTo(5);
     follower.receive(N2, append(3, 5, 0, 1, 1, 3, 3, 3, 3));
-    assertThat(follower.logTerms()).containsExactly(3L);
+    assertThat(follower.epochs()).containsExactly(3L);
   }
 
   /** Paper Figure 13, rule 6: a log that has the snapshot's last entry is kept. */
@@ -155,7 +155,7 @@ public class SnapshotTest {
     follower.receive(N2, chunk(1, ref, 0, 4)).persist();
     assertThat(follower.out().commits).containsExactly(2L);
     assertThat(follower.out().chunkWrites).isEmpty();
-    assertThat(follower.logTerms()).containsExactly(1L, 1L, 1L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
     assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(2);
   }
 
@@ -177,7 +177,7 @@ public class SnapshotTest {
     follower.receive(N2, chunk(1, ref, 0, 4)).receive(N2, append(1, 0, 2, 1, 1, 1));
     follower.step(new Event.SnapshotReceived(ref, 4, true));
     assertThat(follower.out().installs).isEmpty();
-    assertThat(follower.logTerms()).containsExactly(1L, 1L, 1L);
+    assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
     follower.step(new Event.SnapshotReceived(ref, 4, true));
     assertThat(follower.out().traces).as("a second report is told").isNotEmpty();
   }
@@ -222,7 +222,7 @@ public class SnapshotTest {
     RecordingEffects.Load load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(3);
     leader.step(
-        new Event.Loaded(load.loadId(), leader.disk().read(load.from(), load.through(), 1)));
+        new Event.Loaded(load.loadId(), leader.disk().open().read(load.from(), load.through(), 1)));
     assertThat(leader.status().firstSlot()).isEqualTo(4);
   }
 

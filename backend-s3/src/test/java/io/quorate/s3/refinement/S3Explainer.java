@@ -18,12 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class S3Explainer implements Explainer {
   private final Map<NodeId, Knowledge> replicas = new HashMap<>();
   private final Map<NodeId, Long> epochs = new HashMap<>();
-  private long steps;
-
-  /** How many steps were explained. */
-  long steps() {
-    return steps;
-  }
 
   @Override
   public void restoring(NodeId node, Configuration founders, DurableState found) {
@@ -35,7 +29,6 @@ final class S3Explainer implements Explainer {
   @Override
   public void stepped(
       NodeId node, @Nullable Event event, StepEffects effects, ReplicaStatus after) {
-    steps++;
     Knowledge knowledge = replicas.get(node);
     if (event != null) {
       knowledge.hear(event);

@@ -2,20 +2,15 @@
 
 package io.quorate.vsr.model;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
-import io.quorate.sim.refinement.ExplainedBackend;
 import io.quorate.vsr.backend.VsrBackend;
 import io.quorate.vsr.backend.VsrVariations;
-import java.time.Duration;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,28 +18,20 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever simulated replicas do is a step that the specification of VSR allows. */
-final class RefinementTest {
+final class RefinementTest extends RefinementSuite {
   private static final String CHOICE = "io.quorate.vsr.protocol.viewchange.LogChoice";
-  private static final String FAULTS =
-      "crash,pause,partition,flap,clog,slow,loss,kind,client,disk-stall,clock,takeover,reset";
 
-  /** What was noticed in the world of a seed; null if all was explained. */
-  static final class Worlds implements LongFunction<@Nullable String> {
-    private long steps;
+  RefinementTest() {
+    super("Vsr.tla", 2_000);
+  }
 
-    @Override
-    public @Nullable String apply(long seed) {
-      VsrExplainer explainer = new VsrExplainer();
-      SimBackend explained =
-          SimBackend.of(
-              "vsr",
-              random ->
-                  new ExplainedBackend(new VsrBackend(VsrVariations.draw(random)), explainer));
-      SimResult result =
-          Simulation.of(explained).time(Duration.ofSeconds(10)).faults(FAULTS).seed(seed).run();
-      steps += explainer.steps();
-      return result.failure();
-    }
+  @Override
+  protected Simulation simulation() {
+    VsrExplainer explainer = new VsrExplainer();
+    SimBackend backend =
+        SimBackend.of(
+            "vsr", random -> explained(new VsrBackend(VsrVariations.draw(random)), explainer));
+    return Simulation.of(backend).faults(FAULTS);
   }
 
   @Test
@@ -109,19 +96,5 @@ final class RefinementTest {
                     "private boolean chosen;",
                     "boolean chosen;"),
             "to OnPrepare")); // in view 0, of which the model knows no primary
-  }
-
-  private static void assertNotExplained(SourceMutant broken, String action) {
-    SourceMutant.Sighting seen = broken.hunt(Worlds.class, 1, 30);
-    assertThat(seen).as("%s", broken.name()).isNotNull();
-    assertThat(seen.failure()).contains("Vsr.tla does not allow").contains(action);
-  }
-
-  private static void explain(long firstSeed, int seeds) {
-    Worlds worlds = new Worlds();
-    for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-      assertThat(worlds.apply(seed)).as("seed %s", seed).isNull();
-    }
-    assertThat(worlds.steps).as("steps that were explained").isGreaterThan(2_000L * seeds);
   }
 }

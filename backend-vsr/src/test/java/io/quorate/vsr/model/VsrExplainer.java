@@ -4,8 +4,6 @@ package io.quorate.vsr.model;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
@@ -13,10 +11,8 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.fixture.LogExplainer;
 import io.quorate.sim.refinement.Chain;
-import io.quorate.sim.refinement.Disk;
-import io.quorate.sim.refinement.Explainer;
-import io.quorate.sim.refinement.Logs;
 import io.quorate.sim.refinement.StepEffects;
 import io.quorate.vsr.message.LogShape;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
@@ -25,51 +21,26 @@ import io.quorate.vsr.message.VsrMessage.PrepareOk;
 import io.quorate.vsr.model.Specification.Replica;
 import io.quorate.vsr.protocol.log.Superblock;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Explains each step of each replica of one group by actions of the specification. */
-final class VsrExplainer implements Explainer {
-  private final Map<NodeId, Disk> disks = new HashMap<>();
-  private @Nullable Logs logs;
-  private @Nullable Specification known;
-  private long steps;
+final class VsrExplainer extends LogExplainer<Specification> {
 
-  /** How many steps were explained. */
-  long steps() {
-    return steps;
-  }
-
-  private Specification specification() {
-    Specification made = known;
-    if (made == null) {
-      throw new IllegalStateException("nobody has started yet");
-    }
-    return made;
-  }
-
-  private Disk disk(NodeId node) {
-    return disks.computeIfAbsent(node, name -> new Disk(specification().empty()));
+  VsrExplainer() {
+    super(empty -> new Specification(empty, empty.members().voters().size()));
   }
 
   @Override
-  public void restoring(NodeId node, Configuration founders, DurableState found) {
-    if (known == null) {
-      Chain empty = Chain.empty(founders);
-      logs = new Logs(empty);
-      known = new Specification(empty, founders.voters().size());
-    }
-    disk(node).restart(found);
+  protected void restart(NodeId node, DurableState found) {
     Chain durable = disk(node).durable();
     byte[] bytes = found.hardState();
     Superblock block = bytes == null ? Superblock.NONE : Superblock.decode(bytes);
     Chain named = named(block.target(), durable);
-    specification().restart(node, block.view(), block.lastNormalView(), named, durable);
+    specification.restart(node, block.view(), block.lastNormalView(), named, durable);
     SnapshotRef snapshot = found.snapshot();
     if (snapshot != null) {
-      specification().beginBehind(node, logs.of(snapshot.hash()));
+      specification.beginBehind(node, logs.of(snapshot.hash()));
     }
   }
 
@@ -82,11 +53,10 @@ final class VsrExplainer implements Explainer {
 
   @Override
   public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
-    steps++;
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     if (event instanceof Event.Persisted persisted) {
       disk(node).persisted(persisted.token());
-      specification().onPersisted(node, disk(node).durable());
+      specification.onPersisted(node, disk(node).durable());
     }
     for (DurableWrite write : seen.writes()) {
       changeView(node, write);
@@ -101,42 +71,42 @@ final class VsrExplainer implements Explainer {
       install(node, write);
     }
     if (seen.led() > 0 && seen.led() == replica.view && !replica.leads) {
-      specification().lead(node);
+      specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
-      specification().advanceCommit(node, seen.committed()); // what it prepares may rest on that
+      specification.advanceCommit(node, seen.committed()); // what it prepares may rest on that
     }
     seen.writes().forEach(write -> write(node, write));
     if (seen.committed() > replica.commit) {
-      specification().onCommit(node, seen.committed());
+      specification.onCommit(node, seen.committed());
     }
     if (after.role() != Role.LEADER) {
-      specification().stepDown(node);
+      specification.stepDown(node);
     }
     seen.sent().forEach(each -> leave(node, each.message(), disk(node).durable()));
     seen.released().forEach(each -> leave(node, each.message(), disk(node).last()));
-    compare(node, after);
+    compare(after, replica.view, replica.here, replica.commit, replica.leads);
   }
 
   private void hear(NodeId node, NodeId from, ProtocolMessage message) {
     switch (message) {
-      case DoViewChange offer -> specification().hearOffer(node, from, offer);
-      case PrepareOk ok -> specification().hearMatch(node, from, ok.view(), ok.op());
-      case CommitOk ok -> specification().hearMatch(node, from, ok.view(), ok.op());
+      case DoViewChange offer -> specification.hearOffer(node, from, offer);
+      case PrepareOk ok -> specification.hearMatch(node, from, ok.view(), ok.op());
+      case CommitOk ok -> specification.hearMatch(node, from, ok.view(), ok.op());
       default -> {}
     }
   }
 
   private void changeView(NodeId node, DurableWrite write) {
     byte[] bytes = write.hardState();
-    if (bytes != null && Superblock.decode(bytes).view() > specification().replica(node).view) {
-      specification().enter(node, Superblock.decode(bytes).view());
+    if (bytes != null && Superblock.decode(bytes).view() > specification.replica(node).view) {
+      specification.enter(node, Superblock.decode(bytes).view());
     }
   }
 
   /** The log of the view becomes that of the replica, in the write that says so. */
   private void install(NodeId node, DurableWrite write) {
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     byte[] bytes = write.hardState();
     Superblock block = bytes == null ? Superblock.NONE : Superblock.decode(bytes);
     if (block.lastNormalView() <= replica.lastNormal) {
@@ -144,10 +114,10 @@ final class VsrExplainer implements Explainer {
     }
     beginBehind(node, write);
     Chain named = named(block.target(), logs.after(replica.here, write));
-    if (specification().ledger(replica.view) == null) {
-      specification().choose(node, named, offer(replica));
+    if (specification.ledger(replica.view) == null) {
+      specification.choose(node, named, offer(replica));
     } else {
-      specification().onStartView(node, named);
+      specification.onStartView(node, named);
     }
   }
 
@@ -172,57 +142,36 @@ final class VsrExplainer implements Explainer {
 
   private void beginBehind(NodeId node, DurableWrite write) {
     LogBase base = write.base();
-    if (base != null && base.slot() > specification().replica(node).commit) {
-      specification().beginBehind(node, logs.of(base.hash()));
+    if (base != null && base.slot() > specification.replica(node).commit) {
+      specification.beginBehind(node, logs.of(base.hash()));
     }
   }
 
   private void write(NodeId node, DurableWrite write) {
-    Replica replica = specification().replica(node);
+    Replica replica = specification.replica(node);
     beginBehind(node, write);
     Chain here = logs.after(replica.here, write);
     if (!here.equals(replica.here) && replica.leads) {
-      specification().onSubmitted(node, here);
+      specification.onSubmitted(node, here);
     } else if (!here.equals(replica.here) && replica.completes) {
-      specification().fetch(node, here);
+      specification.fetch(node, here);
     } else if (!here.equals(replica.here)) {
-      specification().onPrepare(node, here);
+      specification.onPrepare(node, here);
     }
     disk(node).write(write, here);
   }
 
   private void offer(NodeId node, ProtocolMessage message, Chain onDisk) {
     if (message instanceof DoViewChange offer) {
-      specification().offer(node, offer, onDisk);
+      specification.offer(node, offer, onDisk);
     }
   }
 
   private void leave(NodeId node, ProtocolMessage message, Chain onDisk) {
     switch (message) {
-      case PrepareOk ok -> specification().acknowledge(node, ok.op(), onDisk);
-      case CommitOk ok -> specification().acknowledge(node, ok.op(), onDisk);
+      case PrepareOk ok -> specification.acknowledge(node, ok.op(), onDisk);
+      case CommitOk ok -> specification.acknowledge(node, ok.op(), onDisk);
       default -> {}
-    }
-  }
-
-  private void compare(NodeId node, ReplicaStatus after) {
-    Replica replica = specification().replica(node);
-    boolean same =
-        after.epoch() == replica.view
-            && after.lastSlot() == replica.here.slot()
-            && after.commitSlot() == replica.commit
-            && (after.role() == Role.LEADER) == replica.leads;
-    if (!same) {
-      throw new InvariantViolation(
-          node
-              + " is not where Vsr.tla sees it, in view "
-              + replica.view
-              + " with the "
-              + replica.here
-              + ", committed "
-              + replica.commit
-              + ": "
-              + after);
     }
   }
 }

@@ -207,7 +207,7 @@ public final class AmnesiaTest {
 
   @Test // the primary's side: what was acknowledged on the lost disk no longer counts
   public void thePrimaryForgetsWhatWasAcknowledged() {
-    Fixture n1 = Fixture.serving().submit("x").acknowledge(N2, 2);
+    Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new Recovery(3, 1, 77)).persist();
     assertThat(n1.lastTo(N2, RecoveryResponse.class).primary()).isTrue();
     assertThat(n1.status().commitSlot()).isEqualTo(1);

@@ -55,7 +55,7 @@ final class GatheringTest {
   @Test // step 1: only votes for the same view make a quorum
   void votesForDifferentViewsDoNotMeet() {
     Fixture n1 = Fixture.serving().acknowledge(N3, 1);
-    n1.handOver(N3);
+    n1.transfer(N3);
     assertThat(n1.lastTo(N2, StartViewChange.class).proposed()).isEqualTo(5);
     n1.receive(N2, new StartViewChange(3, 4, false));
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
@@ -137,7 +137,7 @@ final class GatheringTest {
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     n1.receive(N2, new Prepares(3, entries(1, 2).subList(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.origins()).containsExactly(1L, 2L);
+    assertThat(n1.epochs()).containsExactly(1L, 2L);
   }
 
   @Test // step 3: a log that comes when the choice is made changes nothing
@@ -176,7 +176,7 @@ final class GatheringTest {
     n1.receive(N2, change(2, 3, behind, 4)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.lastTo(N3, StartViewChange.class)).isEqualTo(new StartViewChange(3, 4, true));
-    assertThat(n1.origins()).containsExactly(1L);
+    assertThat(n1.epochs()).containsExactly(1L);
   }
 
   @Test // step 5: the log of a view is installed once

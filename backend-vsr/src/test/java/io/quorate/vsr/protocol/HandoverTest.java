@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 final class HandoverTest {
   @Test // it prepares nothing any more, and yields once the target has everything
   void theTargetHasTheWholeLogFirst() {
-    Fixture n1 = Fixture.serving().submit("x").persist();
-    n1.handOver(N2);
+    Fixture n1 = Fixture.serving().propose("x").persist();
+    n1.transfer(N2);
     assertThat(n1.saturated()).isTrue();
     assertThat(n1.sentTo(N2, StartViewChange.class)).isEmpty();
-    n1.submit("late");
+    n1.propose("late");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
     n1.acknowledge(N3, 2);
@@ -41,7 +41,7 @@ final class HandoverTest {
   @Test // views are skipped, so that anybody can be the target
   void theViewAskedForIsTheTargetsNext() {
     Fixture n1 = Fixture.serving().acknowledge(N3, 1);
-    n1.handOver(N3);
+    n1.transfer(N3);
     assertThat(n1.sentTo(N2, StartViewChange.class))
         .containsExactly(new StartViewChange(3, 5, true));
   }
@@ -49,7 +49,7 @@ final class HandoverTest {
   @Test // signs of life would take back the votes that were asked for
   void theVoteIsRepeatedAndNoSignOfLifeIsSent() {
     Fixture n1 = Fixture.serving();
-    n1.handOver(N2);
+    n1.transfer(N2);
     n1.forget().run(120);
     assertThat(n1.sentTo(N3, StartViewChange.class))
         .hasSize(2)
@@ -61,7 +61,7 @@ final class HandoverTest {
   @Test // it ends when a quorum has asked for the view; the operator hears of it
   void theOperatorIsToldWhenItIsDone() {
     Fixture n1 = Fixture.serving();
-    long request = n1.handOver(N2);
+    long request = n1.transfer(N2);
     assertThat(n1.out().admins).isEmpty();
     n1.receive(N2, new StartViewChange(3, 4, false)).persist();
     assertThat(n1.out().admins).containsEntry(request, "done");
@@ -82,13 +82,13 @@ final class HandoverTest {
   @Test // a target that does not take over in time is no reason to stop
   void itIsGivenUpInTime() {
     Fixture n1 = Fixture.serving();
-    long request = n1.handOver(N2);
+    long request = n1.transfer(N2);
     for (int i = 0; i < 7; i++) {
       n1.run(50).acknowledge(N3, 1);
     }
     assertThat(n1.out().admins).containsEntry(request, "INDETERMINATE");
     assertThat(n1.saturated()).isFalse();
-    n1.forget().run(50).submit("goes on");
+    n1.forget().run(50).propose("goes on");
     assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.sentTo(N2, Commit.class)).isNotEmpty();
     n1.receive(N2, new StartViewChange(3, 4, false));
@@ -97,8 +97,8 @@ final class HandoverTest {
 
   @Test // without a name, whoever has most of the log
   void whoIsFurthestIsChosen() {
-    Fixture n1 = Fixture.serving().submit("x").persist().acknowledge(N3, 2);
-    n1.handOver(null);
+    Fixture n1 = Fixture.serving().propose("x").persist().acknowledge(N3, 2);
+    n1.transfer(null);
     assertThat(n1.sentTo(N2, StartViewChange.class))
         .containsExactly(new StartViewChange(3, 5, true));
     assertThat(n1.out().admins).isEmpty();
@@ -107,23 +107,23 @@ final class HandoverTest {
   @Test // what cannot be done is refused
   void whatCannotBeDoneIsRefused() {
     Fixture n1 = Fixture.serving();
-    long self = n1.handOver(N1);
-    long stranger = n1.handOver(NodeId.of("n9"));
-    n1.handOver(N3);
-    long second = n1.handOver(N2);
+    long self = n1.transfer(N1);
+    long stranger = n1.transfer(NodeId.of("n9"));
+    n1.transfer(N3);
+    long second = n1.transfer(N2);
     assertThat(n1.out().admins)
         .containsEntry(self, "done")
         .containsEntry(stranger, "UNSUPPORTED")
         .containsEntry(second, "OVERLOADED");
     Fixture backup = new Fixture().left(1, 1, 1).start();
-    long notPrimary = backup.handOver(N2);
+    long notPrimary = backup.transfer(N2);
     assertThat(backup.out().admins).containsEntry(notPrimary, "NOT_LEADER");
   }
 
   @Test // a view that ends before the target was ready was not handed over
   void aViewThatEndsBeforeIsToldToTheOperator() {
     Fixture n1 = Fixture.serving();
-    long request = n1.handOver(N3);
+    long request = n1.transfer(N3);
     n1.receive(N2, new Commit(4, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.out().admins).containsEntry(request, "NOT_READY");
   }

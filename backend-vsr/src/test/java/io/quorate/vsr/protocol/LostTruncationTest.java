@@ -57,7 +57,7 @@ public final class LostTruncationTest {
     long nonce = n1.lastTo(N2, RequestStartView.class).nonce();
     n1.receive(N2, new StartView(4, 4, shape(LOG_OF_VIEW_4), nonce)).persist();
     n1.receive(N2, new Prepares(4, entries(LOG_OF_VIEW_4).subList(1, 4))).persist();
-    assertThat(n1.origins()).as("the primary's log").containsExactly(1L, 2L, 2L, 2L);
+    assertThat(n1.epochs()).as("the primary's log").containsExactly(1L, 2L, 2L, 2L);
     assertThat(n1.status().commitSlot()).isEqualTo(4);
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
   }

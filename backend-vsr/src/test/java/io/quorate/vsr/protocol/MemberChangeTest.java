@@ -44,7 +44,7 @@ public final class MemberChangeTest {
     primary.change(new MemberChange.Remove(N3));
     primary.persist().acknowledge(N2, 4).run(60).persist();
     assertThat(primary.status().lastSlot()).as("n3 is leaving, then it is gone").isEqualTo(5);
-    primary.submit("too late");
+    primary.propose("too late");
     assertThat(primary.status().lastSlot()).isEqualTo(5);
     assertThat(primary.status().epoch()).isEqualTo(3);
 
@@ -61,7 +61,7 @@ public final class MemberChangeTest {
   void aLearnerGetsOpsAndIsNotCounted() {
     Fixture primary = Fixture.serving(1, 2);
     primary.change(LEARNER);
-    primary.persist().acknowledge(N2, 4).submit("x").persist();
+    primary.persist().acknowledge(N2, 4).propose("x").persist();
     assertThat(primary.sentTo(N4, Prepare.class)).hasSize(1);
     primary.acknowledge(N4, 5);
     assertThat(primary.status().commitSlot()).as("on one voter and a learner").isEqualTo(4);

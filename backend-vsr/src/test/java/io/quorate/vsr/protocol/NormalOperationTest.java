@@ -51,7 +51,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 3: everybody gets the op in its place, while the primary's disk still works
   void opsAreSentInOrderBeforeTheyAreDurable() {
-    Fixture n1 = Fixture.serving(1).submit("a").submit("b");
+    Fixture n1 = Fixture.serving(1).propose("a").propose("b");
     assertThat(n1.sentTo(N3, Prepare.class))
         .extracting(prepare -> prepare.entry().slot())
         .containsExactly(3L, 4L);
@@ -65,7 +65,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 6: large ops do not make a primary look dead
   void signsOfLifeOvertakeManyBytes() {
-    Fixture n1 = Fixture.serving().submit("x".repeat(100_000)).forget().tick();
+    Fixture n1 = Fixture.serving().propose("x".repeat(100_000)).forget().tick();
     assertThat(n1.sentTo(N2, Commit.class))
         .extracting(Commit::op, Commit::mayOvertake)
         .as("one that overtakes names no op: the backup would ask for what is on its way")
@@ -83,14 +83,14 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 5: a quorum of disks, of which the primary's is one like the others
   void anOpIsCommittedByAQuorumOfDisks() {
-    Fixture n1 = Fixture.serving().submit("a");
+    Fixture n1 = Fixture.serving().propose("a");
     n1.acknowledge(N2, 2);
     assertThat(n1.status().commitSlot()).as("one disk of three").isEqualTo(1);
     n1.acknowledge(N2, 2);
     assertThat(n1.status().commitSlot()).as("the same one again").isEqualTo(1);
     n1.acknowledge(N3, 2);
     assertThat(n1.status().commitSlot()).as("without its own").isEqualTo(2);
-    n1.persist().submit("b").persist();
+    n1.persist().propose("b").persist();
     assertThat(n1.status().commitSlot()).as("its own alone").isEqualTo(2);
     n1.acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(2L, 3L);
@@ -98,7 +98,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 5: an acknowledgement is for all ops before it, too
   void acknowledgementsAreCumulative() {
-    Fixture n1 = Fixture.serving().submit("a").submit("b").submit("c").persist();
+    Fixture n1 = Fixture.serving().propose("a").propose("b").propose("c").persist();
     n1.acknowledge(N3, 4);
     assertThat(n1.out().commits).containsExactly(4L);
     n1.acknowledge(N3, 3);
@@ -128,7 +128,7 @@ final class NormalOperationTest {
 
   @Test // an acknowledgement names the op by its hash
   void anAcknowledgementOfAnotherLogStopsThePrimary() {
-    Fixture n1 = Fixture.serving().submit("a");
+    Fixture n1 = Fixture.serving().propose("a");
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, ChainHash.ROOT, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n2 acknowledges another log than the view's, up to op 2");
@@ -152,9 +152,9 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 6: backups hear of a commit by the next prepare, or the next sign of life
   void commitIsToldByTheNextMessage() {
-    Fixture n1 = Fixture.serving().submit("a").persist().forget().acknowledge(N2, 2);
+    Fixture n1 = Fixture.serving().propose("a").persist().forget().acknowledge(N2, 2);
     assertThat(n1.out().sent).as("no message of its own").isEmpty();
-    n1.submit("b");
+    n1.propose("b");
     assertThat(n1.lastTo(N3, Prepare.class).commit()).isEqualTo(2);
     n1.persist().acknowledge(N2, 3).run(50);
     Commit sign = n1.lastTo(N3, Commit.class);
@@ -178,7 +178,7 @@ final class NormalOperationTest {
     n1.persist();
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
     n1.receive(N2, prepare(0, 1)).persist();
-    assertThat(n1.origins()).containsExactly(1L, 1L, 1L);
+    assertThat(n1.epochs()).containsExactly(1L, 1L, 1L);
     assertThat(n1.sentTo(N2, PrepareOk.class)).extracting(PrepareOk::op).containsExactly(3L);
   }
 
@@ -307,7 +307,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 2: only the primary takes requests
   void aBackupNamesThePrimary() {
-    Fixture n1 = backup(1).submit("a");
+    Fixture n1 = backup(1).propose("a");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
   }
@@ -324,11 +324,11 @@ final class NormalOperationTest {
                     2,
                     p.uncommittedBytesMax(),
                     p.logWindowBytes()));
-    Fixture n1 = Fixture.serving(two).submit("a");
+    Fixture n1 = Fixture.serving(two).propose("a");
     assertThat(n1.saturated()).isFalse();
-    n1.submit("b");
+    n1.propose("b");
     assertThat(n1.saturated()).isTrue();
-    n1.submit("c").submit("d").submit("e");
+    n1.propose("c").propose("d").propose("e");
     assertThat(n1.out().rejected)
         .extracting(each -> each.code())
         .containsExactly(RefusalCode.OVERLOADED);
@@ -338,7 +338,7 @@ final class NormalOperationTest {
 
   @Test // consensus time needs a majority's clocks, or a timeout's patience
   void theFirstOpWaitsForAMajoritysClocks() {
-    Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1).submit("early");
+    Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1).propose("early");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.OVERLOADED);
     assertThat(n1.status().lastSlot()).isEqualTo(1);
     n1.answer(N3, 0);
@@ -365,7 +365,7 @@ final class NormalOperationTest {
 
   @Test // so does one whose disk does not answer, though the others have everything
   void aPrimaryWhoseDiskHangsYields() {
-    Fixture n1 = Fixture.serving(1).submit("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
+    Fixture n1 = Fixture.serving(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(3L);
     for (int i = 0; i < 41; i++) {
       n1.run(50);

@@ -40,7 +40,7 @@ public final class ReadTest {
     long read = n1.read();
     assertThat(n1.out().answers).isEmpty();
     assertThat(n1.sentTo(N3, Commit.class)).hasSize(1);
-    n1.submit("later").persist().acknowledge(N3, 3);
+    n1.propose("later").persist().acknowledge(N3, 3);
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     n1.answer(N2, 3);
     assertThat(n1.out().answers).containsEntry(read, 2L);
@@ -150,7 +150,7 @@ public final class ReadTest {
   @Test // who yields has no lease any more: others need not miss it before they vote
   void aHandoverForfeitsTheLease() {
     Fixture n1 = Fixture.serving(LEASES, 1).run(50).answer(N2, 2);
-    n1.handOver(N2);
+    n1.transfer(N2);
     assertThat(n1.sentTo(N3, StartViewChange.class)).hasSize(1);
     long read = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().answers).doesNotContainKey(read);

@@ -50,7 +50,7 @@ final class RestTest {
 
   @Test
   void aCommandEndsThePause() {
-    Fixture primary = resting(N2, N3).submit("news").persist();
+    Fixture primary = resting(N2, N3).propose("news").persist();
     assertThat(beat(primary, N2, N3).pauseNanos()).isZero();
   }
 

@@ -136,7 +136,7 @@ public final class RestartTest {
 
   @Test // the primary's side: what the asker had acknowledged no longer counts
   void thePrimaryForgetsWhatWasAcknowledged() {
-    Fixture n1 = Fixture.serving().submit("x").acknowledge(N2, 2);
+    Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 77)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(1);
     StartView told = n1.lastTo(N2, StartView.class);
@@ -148,7 +148,7 @@ public final class RestartTest {
 
   @Test // who only asks for the log of the view has lost nothing
   void whoIsCertainKeepsWhatItAcknowledged() {
-    Fixture n1 = Fixture.serving().submit("x").acknowledge(N2, 2);
+    Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 0)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     assertThat(n1.lastTo(N2, StartView.class).nonce()).isZero();

@@ -117,7 +117,7 @@ public final class StateTransferTest {
     Pipeline narrow = new Pipeline(1 << 20, 1 << 20, 32, 100, 1 << 20);
     Fixture n1 = Fixture.serving(VsrConfig.defaults().with(narrow)).acknowledge(N3, 1);
     for (long op = 2; op <= 9; op++) {
-      n1.submit("x").acknowledge(N2, op).persist();
+      n1.propose("x").acknowledge(N2, op).persist();
     }
     assertThat(n1.sentTo(N2, Prepare.class)).as("the others do not wait for it").hasSize(8);
     int unasked = n1.sentTo(N3, Prepare.class).size();
@@ -127,7 +127,7 @@ public final class StateTransferTest {
     long next = unasked + 2;
     n1.acknowledge(N3, next - 1).receive(N3, new GetPrepares(3, next, Long.MAX_VALUE));
     assertThat(n1.lastTo(N3, Prepares.class).entries()).hasSize(8 - unasked);
-    n1.submit("y");
+    n1.propose("y");
     assertThat(n1.lastTo(N3, Prepare.class).entry().slot()).as("it keeps up again").isEqualTo(10);
   }
 
@@ -191,7 +191,7 @@ public final class StateTransferTest {
         .containsExactly(new GetPrepares(2, 2, Long.MAX_VALUE));
     n1.receive(N3, commit(2, 4, 4, 3)).persist();
     assertThat(n1.out().sent).noneMatch(each -> each.message() instanceof PrepareOk);
-    assertThat(n1.origins()).containsExactly(1L, 1L);
+    assertThat(n1.epochs()).containsExactly(1L, 1L);
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 

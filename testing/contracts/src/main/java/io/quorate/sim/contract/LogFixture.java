@@ -225,4 +225,18 @@ public final class LogFixture {
   private long timeFloorNanos() {
     return entries.isEmpty() ? baseTimeFloorNanos : entries.getLast().timeFloorNanos();
   }
+
+  /** Returns a reference to a snapshot that ends with this entry. Its checksum is zero. */
+  public static SnapshotRef snapshotAt(Entry last, byte[] configuration, long sizeBytes) {
+    return new SnapshotRef(
+        "s" + last.slot(),
+        last.slot(),
+        last.epoch(),
+        last.hash(),
+        last.lastIndex(),
+        last.timeFloorNanos(),
+        configuration,
+        sizeBytes,
+        new byte[32]);
+  }
 }

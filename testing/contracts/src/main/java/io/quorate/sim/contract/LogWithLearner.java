@@ -51,15 +51,6 @@ public final class LogWithLearner {
   /** A snapshot of all three, of four bytes. */
   public static SnapshotRef snapshot() {
     Entry last = entries().getLast();
-    return new SnapshotRef(
-        "s3",
-        3,
-        1,
-        last.hash(),
-        last.lastIndex(),
-        last.timeFloorNanos(),
-        MEMBERS.encode(),
-        4,
-        new byte[32]);
+    return LogFixture.snapshotAt(last, MEMBERS.encode(), 4);
   }
 }
