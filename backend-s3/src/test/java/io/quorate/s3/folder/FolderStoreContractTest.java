@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-final class FolderStoreContractTest implements ObjectStoreContract {
+final class FolderStoreContractTest extends ObjectStoreContract {
   @TempDir Path temporary;
 
   @Override

@@ -6,7 +6,7 @@ import io.quorate.sim.contract.SnapshotDisk;
 import io.quorate.sim.contract.SnapshotStoreContract;
 import java.io.IOException;
 
-final class DiskSnapshotStoreContractTest implements SnapshotStoreContract {
+final class DiskSnapshotStoreContractTest extends SnapshotStoreContract {
   @Override
   public SnapshotDisk snapshotDisk() throws IOException {
     return new Disks.Snapshots(Disks.fresh());

@@ -7,7 +7,7 @@ import io.quorate.sim.contract.LogStoreContract;
 import java.io.IOException;
 
 /** Also with what a torn group leaves behind the end, in every copy of a crashed disk. */
-final class SegmentedLogContractTest implements LogStoreContract {
+final class SegmentedLogContractTest extends LogStoreContract {
   @Override
   public LogDisk disk() throws IOException {
     return new Disks.Log(Disks.fresh(), LogKind.SEGMENTS);

@@ -14,10 +14,13 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Runs the log tests of {@code storage/disk} on a log in RocksDB. */
-final class RocksLogTest implements LogStoreContract {
-  @Override
-  public LogDisk disk() throws IOException {
-    return new Disks.Log(Disks.fresh(), LogKind.ROCKSDB);
+final class RocksLogTest {
+  @Nested
+  final class Contract extends LogStoreContract {
+    @Override
+    public LogDisk disk() throws IOException {
+      return new Disks.Log(Disks.fresh(), LogKind.ROCKSDB);
+    }
   }
 
   @Nested

@@ -8,11 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.grpc.Await;
 import io.quorate.grpc.EchoDoor;
 import io.quorate.grpc.FreePorts;
@@ -26,6 +24,7 @@ import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.Network.ReplicaEnd;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.TransportPlugin;
+import io.quorate.sim.contract.FutureReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,7 +116,7 @@ final class GrpcNetworkTest {
       first.serve(door);
       remote
           .gateway()
-          .submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, new OneAnswer(result), 1);
+          .submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, new FutureReply(result), 1);
       remote.gateway().flush();
       assertThat(Await.value(result)).containsExactly(7);
       var report = Await.value(remote.report(PATIENCE_NANOS));
@@ -196,20 +195,5 @@ final class GrpcNetworkTest {
                 .filter(thread -> thread.getName().startsWith("quorate-grpc")))
         .hasSizeLessThanOrEqualTo(4)
         .allMatch(Thread::isDaemon);
-  }
-
-  private record OneAnswer(CompletableFuture<byte[]> result) implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] bytes) {
-      result.complete(bytes);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      result.completeExceptionally(new AssertionError(refusal.toString()));
-    }
-
-    @Override
-    public void flush() {}
   }
 }

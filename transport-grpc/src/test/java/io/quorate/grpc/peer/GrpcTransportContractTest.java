@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** The contract of all transports, over real sockets. */
-final class GrpcTransportContractTest implements TransportContract {
+final class GrpcTransportContractTest extends TransportContract {
 
   @Override
   public TransportNetwork network() throws IOException {

@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.grpc.Await;
 import io.quorate.grpc.Certificates;
 import io.quorate.grpc.ConnectionProblem.Kind;
@@ -20,6 +18,7 @@ import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.ConnectionFailed;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.sim.contract.FutureReply;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +108,8 @@ final class TlsTest {
           new ClientConfig(GroupId.of("orders"), nodeB, ClientConfig.Limits.DEFAULT);
       CompletableFuture<byte[]> result = new CompletableFuture<>();
       try (GrpcGateway gateway = GrpcGateway.connect(config, group.members.get(A))) {
-        gateway.submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {8}, 0, 1, new OneAnswer(result), 1);
+        gateway.submit(
+            CommandKind.PLAIN, 0, 0, 0, new byte[] {8}, 0, 1, new FutureReply(result), 1);
         gateway.flush();
         assertThat(Await.value(result)).containsExactly(8);
       }
@@ -134,20 +134,5 @@ final class TlsTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("no-such.key");
     }
-  }
-
-  private record OneAnswer(CompletableFuture<byte[]> result) implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] bytes) {
-      result.complete(bytes);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      result.completeExceptionally(new AssertionError(refusal.toString()));
-    }
-
-    @Override
-    public void flush() {}
   }
 }

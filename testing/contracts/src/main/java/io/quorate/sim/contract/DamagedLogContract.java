@@ -22,20 +22,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every {@link LogStore} owes when bytes below it are not those that were written: damage is
- * never handed out, what is known of it by the copy of the header is told, and it can be mended.
- * Part of {@link LogStoreContract}.
+ * The part of {@link LogStoreContract} that damages stored bytes. A store never returns damaged
+ * data, identifies it by the copy of its header, and accepts a repair.
  */
-public interface DamagedLogContract {
+public abstract class DamagedLogContract {
+  final LogFixture log = LogFixture.empty();
+  @AutoClose LogDisk disk;
 
   /** A fresh, empty disk; closed by the test. */
-  LogDisk disk() throws IOException;
+  protected abstract LogDisk disk() throws IOException;
+
+  @BeforeEach
+  final void createDisk() throws IOException {
+    disk = disk();
+  }
 
   @Test
-  default void damagedEntriesAreFaultyAndNeverHandedOut() throws IOException {
+  public void damagedEntriesAreFaultyAndNeverHandedOut() throws IOException {
     int body = Entry.HEADER_BYTES + 40;
     for (int offset : new int[] {8, 16, 24, 50, 70, 90, 96, 100, body}) {
       LogFixture log = LogFixture.empty();
@@ -63,223 +71,183 @@ public interface DamagedLogContract {
   }
 
   @Test
-  default void aFaultyLastEntryIsStillTheHead() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(3, 9, 200));
-      assumeTrue(disk.corrupt(9, Entry.HEADER_BYTES + 7), "the adapter cannot damage an entry");
-      try (LogStore store = disk.open()) {
-        DurableState state = store.recover(null, 1 << 20);
-        assertFaulty(state, log, 9);
-        assertThat(state.tail()).isEmpty();
-        // The next entry links to it all the same.
-        store.write(List.of(log.append(log.random(3, 2, 50))));
-      }
-      try (LogStore store = disk.open()) {
-        DurableState state = store.recover(null, 1 << 20);
-        assertFaulty(state, log, 9);
-        LogStoreContract.assertSame(state.tail(), log.entries(10, 11));
-      }
+  public void aFaultyLastEntryIsStillTheHead() throws IOException {
+    write(disk, log, log.random(3, 9, 200));
+    assumeTrue(disk.corrupt(9, Entry.HEADER_BYTES + 7), "the adapter cannot damage an entry");
+    try (LogStore store = disk.open()) {
+      DurableState state = store.recover(null, 1 << 20);
+      assertFaulty(state, log, 9);
+      assertThat(state.tail()).isEmpty();
+      // The next entry links to it all the same.
+      store.write(List.of(log.append(log.random(3, 2, 50))));
+    }
+    try (LogStore store = disk.open()) {
+      DurableState state = store.recover(null, 1 << 20);
+      assertFaulty(state, log, 9);
+      LogStoreContract.assertSame(state.tail(), log.entries(10, 11));
     }
   }
 
   @Test
-  default void severalEntriesMayBeFaulty() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      log.random(1, 4, 100);
-      write(disk, log, joined(log.entries(), log.random(6, 8, 100)));
-      for (long slot : new long[] {1, 4, 5, 6, 10}) {
-        assumeTrue(disk.corrupt(slot, 110), "the adapter cannot damage an entry");
-      }
-      try (LogStore store = disk.open()) {
-        DurableState state = store.recover(null, 1 << 20);
-        assertFaulty(state, log, 1, 4, 5, 6, 10);
-        LogStoreContract.assertSame(state.tail(), log.entries(11, 12));
-        assertCutShort(store, 1, 12, List.of(), faulty(log, 1));
-        assertCutShort(store, 2, 12, log.entries(2, 3), faulty(log, 4, 5, 6));
-        assertCutShort(store, 7, 12, log.entries(7, 9), faulty(log, 10));
-      }
+  public void severalEntriesMayBeFaulty() throws IOException {
+    log.random(1, 4, 100);
+    log.random(6, 8, 100);
+    write(disk, log, log.entries());
+    for (long slot : new long[] {1, 4, 5, 6, 10}) {
+      assumeTrue(disk.corrupt(slot, 110), "the adapter cannot damage an entry");
+    }
+    try (LogStore store = disk.open()) {
+      DurableState state = store.recover(null, 1 << 20);
+      assertFaulty(state, log, 1, 4, 5, 6, 10);
+      LogStoreContract.assertSame(state.tail(), log.entries(11, 12));
+      assertCutShort(store, 1, 12, List.of(), faulty(log, 1));
+      assertCutShort(store, 2, 12, log.entries(2, 3), faulty(log, 4, 5, 6));
+      assertCutShort(store, 7, 12, log.entries(7, 9), faulty(log, 10));
     }
   }
 
   @Test
-  default void whatNothingIsKnownOfStopsRecovery() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
-      assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
-      try (LogStore store = disk.open()) {
-        assertThatThrownBy(() -> store.recover(null, 1 << 20))
-            .isInstanceOf(StorageFault.class)
-            .hasMessageContaining("5");
-        assertThatThrownBy(() -> store.read(5, 5, 1 << 20)).isInstanceOf(RuntimeException.class);
-      }
+  public void whatNothingIsKnownOfStopsRecovery() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
+    try (LogStore store = disk.open()) {
+      assertThatThrownBy(() -> store.recover(null, 1 << 20))
+          .isInstanceOf(StorageFault.class)
+          .hasMessageContaining("5");
+      assertThatThrownBy(() -> store.read(5, 5, 1 << 20)).isInstanceOf(RuntimeException.class);
     }
   }
 
   @Test
-  default void aDamagedCopyOfAHeaderIsWrittenAnew() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
-      LogStoreContract.assertSame(recovered(disk).tail(), log.entries());
-      assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
-      assertFaulty(recovered(disk), log, 5);
+  public void aDamagedCopyOfAHeaderIsWrittenAnew() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
+    LogStoreContract.assertSame(recovered(disk).tail(), log.entries());
+    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
+    assertFaulty(recovered(disk), log, 5);
+  }
+
+  @Test
+  public void theEntryOfAnotherSlotIsDamage() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.misdirect(4, 7), "the adapter cannot misdirect a write");
+    try (LogStore store = disk.open()) {
+      assertFaulty(store.recover(null, 1 << 20), log, 4);
+      assertCutShort(store, 2, 9, log.entries(2, 3), faulty(log, 4));
     }
   }
 
   @Test
-  default void theEntryOfAnotherSlotIsDamage() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.misdirect(4, 7), "the adapter cannot misdirect a write");
-      try (LogStore store = disk.open()) {
-        assertFaulty(store.recover(null, 1 << 20), log, 4);
-        assertCutShort(store, 2, 9, log.entries(2, 3), faulty(log, 4));
-      }
-    }
-  }
-
-  @Test
-  default void aRepairedEntryIsWholeAgain() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
-      assumeTrue(disk.corrupt(9, 60), "the adapter cannot damage an entry");
-      try (LogStore store = disk.open()) {
-        assertFaulty(store.recover(null, 1 << 20), log, 5, 9);
-        store.write(List.of(DurableWrite.repairing(1, log.entries(5, 5))));
-        LogStoreContract.assertSame(store.read(1, 8, 1 << 20), log.entries(1, 8));
-        assertCutShort(store, 5, 9, log.entries(5, 8), faulty(log, 9));
-        Optional<LogDisk> crashed = disk.crashCopy();
-        if (crashed.isPresent()) {
-          try (LogDisk copy = crashed.get()) {
-            assertFaulty(recovered(copy), log, 9);
-          }
+  public void aRepairedEntryIsWholeAgain() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(9, 60), "the adapter cannot damage an entry");
+    try (LogStore store = disk.open()) {
+      assertFaulty(store.recover(null, 1 << 20), log, 5, 9);
+      store.write(List.of(DurableWrite.repairing(1, log.entries(5, 5))));
+      LogStoreContract.assertSame(store.read(1, 8, 1 << 20), log.entries(1, 8));
+      assertCutShort(store, 5, 9, log.entries(5, 8), faulty(log, 9));
+      Optional<LogDisk> crashed = disk.crashCopy();
+      if (crashed.isPresent()) {
+        try (LogDisk copy = crashed.get()) {
+          assertFaulty(recovered(copy), log, 9);
         }
-        store.write(List.of(DurableWrite.repairing(2, log.entries(9, 9))));
-        LogStoreContract.assertSame(store.read(1, 9, 1 << 20), log.entries());
       }
-      DurableState state = recovered(disk);
-      assertFaulty(state, log);
-      LogStoreContract.assertSame(state.tail(), log.entries());
+      store.write(List.of(DurableWrite.repairing(2, log.entries(9, 9))));
+      LogStoreContract.assertSame(store.read(1, 9, 1 << 20), log.entries());
     }
+    DurableState state = recovered(disk);
+    assertFaulty(state, log);
+    LogStoreContract.assertSame(state.tail(), log.entries());
   }
 
   @Test
-  default void aRepairComesBeforeTheOtherPartsOfItsWrite() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.corrupt(3, 120), "the adapter cannot damage an entry");
-      assumeTrue(disk.corrupt(7, 120), "the adapter cannot damage an entry");
-      try (LogStore store = disk.open()) {
-        store.recover(null, 1 << 20);
-        List<Entry> repair = List.of(log.entry(3), log.entry(7));
-        log.truncateFrom(7);
-        store.write(
-            List.of(new DurableWrite(1, null, repair, 7, log.baseAt(2), log.random(2, 2, 50))));
-        log.dropThrough(2);
-        LogStoreContract.assertSame(store.read(3, 8, 1 << 20), log.entries());
-      }
-      assertFaulty(recovered(disk), log);
+  public void aRepairComesBeforeTheOtherPartsOfItsWrite() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.corrupt(3, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(7, 120), "the adapter cannot damage an entry");
+    try (LogStore store = opened(disk)) {
+      List<Entry> repair = List.of(log.entry(3), log.entry(7));
+      log.truncateFrom(7);
+      store.write(
+          List.of(new DurableWrite(1, null, repair, 7, log.baseAt(2), log.random(2, 2, 50))));
+      log.dropThrough(2);
+      LogStoreContract.assertSame(store.read(3, 8, 1 << 20), log.entries());
     }
+    assertFaulty(recovered(disk), log);
   }
 
   /** What takes the place of a repaired entry is not mistaken for it, and not mended by it. */
   @Test
-  default void aRepairDoesNotOutliveItsEntry() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.corrupt(7, 120), "the adapter cannot damage an entry");
-      try (LogStore store = disk.open()) {
-        store.recover(null, 1 << 20);
-        store.write(List.of(DurableWrite.repairing(1, log.entries(7, 7))));
-        log.truncateFrom(6);
-        store.write(List.of(log.write(null, 6, null, log.random(2, 4, 50))));
-        LogStoreContract.assertSame(store.read(1, 9, 1 << 20), log.entries());
-      }
-      assertFaulty(recovered(disk), log);
-      disk.corrupt(7, 120);
-      assertFaulty(recovered(disk), log, 7);
+  public void aRepairDoesNotOutliveItsEntry() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.corrupt(7, 120), "the adapter cannot damage an entry");
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(DurableWrite.repairing(1, log.entries(7, 7))));
+      log.truncateFrom(6);
+      store.write(List.of(log.write(null, 6, null, log.random(2, 4, 50))));
+      LogStoreContract.assertSame(store.read(1, 9, 1 << 20), log.entries());
     }
+    assertFaulty(recovered(disk), log);
+    disk.corrupt(7, 120);
+    assertFaulty(recovered(disk), log, 7);
   }
 
   @Test
-  default void faultyEntriesCanBeTruncatedAndDropped() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      for (long slot : new long[] {3, 4, 6, 7}) {
-        assumeTrue(disk.corrupt(slot, 120), "the adapter cannot damage an entry");
-      }
-      try (LogStore store = disk.open()) {
-        store.recover(null, 1 << 20);
-        store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
-        log.dropThrough(3);
-        log.truncateFrom(7);
-        store.write(List.of(log.write(null, 7, null, log.random(4, 2, 50))));
-      }
-      assertFaulty(recovered(disk), log, 4, 6);
+  public void faultyEntriesCanBeTruncatedAndDropped() throws IOException {
+    write(disk, log, log.random(1, 9, 200));
+    for (long slot : new long[] {3, 4, 6, 7}) {
+      assumeTrue(disk.corrupt(slot, 120), "the adapter cannot damage an entry");
     }
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
+      log.dropThrough(3);
+      log.truncateFrom(7);
+      store.write(List.of(log.write(null, 7, null, log.random(4, 2, 50))));
+    }
+    assertFaulty(recovered(disk), log, 4, 6);
   }
 
   @Test
-  default void onlyTheVeryEntryMendsASlot() throws IOException {
-    LogFixture log = LogFixture.empty();
+  public void onlyTheVeryEntryMendsASlot() throws IOException {
     LogFixture other = LogFixture.empty();
     other.random(2, 5, 30);
-    try (LogDisk disk = disk()) {
-      write(disk, log, log.random(1, 9, 200));
-      assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
-      try (LogStore store = disk.open()) {
-        store.recover(null, 1 << 20);
-        assertThatThrownBy(
-                () -> store.write(List.of(DurableWrite.repairing(1, other.entries(5, 5)))))
-            .isInstanceOf(RuntimeException.class);
-      }
-      assertFaulty(recovered(disk), log, 5);
+    write(disk, log, log.random(1, 9, 200));
+    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
+    try (LogStore store = opened(disk)) {
+      assertThatThrownBy(() -> store.write(List.of(DurableWrite.repairing(1, other.entries(5, 5)))))
+          .isInstanceOf(RuntimeException.class);
     }
+    assertFaulty(recovered(disk), log, 5);
   }
 
   @Test
-  default void aDamagedHardStateStopsRecovery() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = disk.open()) {
-        store.recover(null, 1);
-        byte[] hardState = {5, 2, 3, 4, 5, 6, 7, 8};
-        store.write(List.of(log.write(hardState, 0, null, log.random(1, 2, 10))));
-      }
-      assumeTrue(disk.corruptHardState(), "the adapter cannot damage the hard state");
-      assertThatThrownBy(() -> recovered(disk)).isInstanceOf(StorageFault.class);
+  public void aDamagedHardStateStopsRecovery() throws IOException {
+    try (LogStore store = opened(disk)) {
+      byte[] hardState = {5, 2, 3, 4, 5, 6, 7, 8};
+      store.write(List.of(log.write(hardState, 0, null, log.random(1, 2, 10))));
     }
+    assumeTrue(disk.corruptHardState(), "the adapter cannot damage the hard state");
+    assertThatThrownBy(() -> recovered(disk)).isInstanceOf(StorageFault.class);
   }
 
-  private static void write(LogDisk disk, LogFixture log, List<Entry> entries) throws IOException {
-    try (LogStore store = disk.open()) {
-      store.recover(null, 1 << 20);
+  static void write(LogDisk disk, LogFixture log, List<Entry> entries) throws IOException {
+    try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(entries)));
     }
   }
 
   /** The revived log is longer than the lost one, as long, or shorter. */
   @Test
-  default void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
+  public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
     for (int replacements : new int[] {1, 4, 7}) {
       LogFixture old = LogFixture.empty();
       try (LogDisk disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
         assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
         LogFixture log = old.fork().truncateFrom(6);
-        try (LogStore store = disk.open()) {
-          store.recover(null, 1);
+        try (LogStore store = opened(disk)) {
           store.write(
               List.of(log.write(new byte[] {2}, 6, null, log.random(2, replacements, 200))));
           store.write(List.of(log.write(new byte[] {3}, 0, null, List.of())));
@@ -292,7 +260,7 @@ public interface DamagedLogContract {
 
   /** The lost writes had also compacted the log, behind a snapshot that is still there. */
   @Test
-  default void aLostTruncationMakesTheHeadUncertainBesideANewerSnapshot() throws IOException {
+  public void aLostTruncationMakesTheHeadUncertainBesideANewerSnapshot() throws IOException {
     for (long snapshotSlot : new long[] {7, 12}) {
       LogFixture old = LogFixture.empty();
       try (LogDisk disk = disk()) {
@@ -301,8 +269,7 @@ public interface DamagedLogContract {
         LogFixture log = old.fork().truncateFrom(6);
         List<Entry> replacements = log.random(2, 7, 200);
         SnapshotRef snapshot = log.snapshotDraft(snapshotSlot);
-        try (LogStore store = disk.open()) {
-          store.recover(null, 1);
+        try (LogStore store = opened(disk)) {
           store.write(List.of(log.write(new byte[] {2}, 6, null, replacements)));
           store.write(List.of(log.write(null, 0, snapshot.base(), List.of())));
         }
@@ -333,14 +300,8 @@ public interface DamagedLogContract {
     }
   }
 
-  private static List<Entry> joined(List<Entry> first, List<Entry> second) {
-    List<Entry> all = new ArrayList<>(first);
-    all.addAll(second);
-    return all;
-  }
-
   /** What a store tells of these slots of a log if their entries are damaged. */
-  static List<FaultySlot> faulty(LogFixture log, long... slots) {
+  public static List<FaultySlot> faulty(LogFixture log, long... slots) {
     List<FaultySlot> faulty = new ArrayList<>();
     for (long slot : slots) {
       Entry entry = log.entry(slot);
@@ -370,5 +331,11 @@ public interface DamagedLogContract {
     assertThat(damage).isNotNull();
     LogStoreContract.assertSame(damage.before(), before);
     assertThat(damage.slots()).isEqualTo(slots);
+  }
+
+  static LogStore opened(LogDisk disk) throws IOException {
+    LogStore store = disk.open();
+    store.recover(null, 1 << 20);
+    return store;
   }
 }

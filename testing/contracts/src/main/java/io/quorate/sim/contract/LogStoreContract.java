@@ -27,16 +27,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * What every {@link LogStore} owes. A test class of an adapter implements {@link #disk()}; JUnit
- * runs the rest.
- */
-public interface LogStoreContract extends DamagedLogContract {
+/** The tests that every {@link LogStore} must pass. */
+public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
-  default void anEmptyDiskRecoversToTheEmptyState() throws IOException {
-    try (LogDisk disk = disk();
-        LogStore store = disk.open()) {
+  public void anEmptyDiskRecoversToTheEmptyState() throws IOException {
+    try (LogStore store = disk.open()) {
       DurableState state = store.recover(null, 1 << 20);
 
       assertThat(state.hardState()).isNull();
@@ -51,24 +47,20 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void theSnapshotIsPassedThrough() throws IOException {
-    LogFixture log = LogFixture.empty();
+  public void theSnapshotIsPassedThrough() throws IOException {
     log.random(1, 3, 10);
     SnapshotRef snapshot = log.snapshotDraft(3);
-    try (LogDisk disk = disk();
-        LogStore store = disk.open()) {
+    try (LogStore store = disk.open()) {
       assertThat(store.recover(snapshot, 0).snapshot()).isSameAs(snapshot);
     }
   }
 
   @Test
-  default void whatWasWrittenIsReadBack() throws IOException {
-    LogFixture log = LogFixture.empty();
+  public void whatWasWrittenIsReadBack() throws IOException {
     log.takeover(1);
     log.commands(1, new byte[0], new byte[] {1, 2, 3});
     log.random(2, 5, 300);
-    try (LogDisk disk = disk();
-        LogStore store = opened(disk)) {
+    try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(log.entries())));
 
       assertSame(store.read(1, log.lastSlot(), 1 << 20), log.entries());
@@ -77,24 +69,19 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void whatWasWrittenIsRecovered() throws IOException {
-    LogFixture log = LogFixture.empty();
+  public void whatWasWrittenIsRecovered() throws IOException {
     log.takeover(3);
     log.random(3, 4, 100);
     log.random(7, 3, 100);
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.write(hardState(7), 0, null, log.entries())));
-      }
-      assertRecovers(disk, hardState(7), log);
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(hardState(7), 0, null, log.entries())));
     }
+    assertRecovers(disk, hardState(7), log);
   }
 
   @Test
-  default void whatWasWrittenSurvivesAPowerFailure() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk();
-        LogStore store = opened(disk)) {
+  public void whatWasWrittenSurvivesAPowerFailure() throws IOException {
+    try (LogStore store = opened(disk)) {
       for (int round = 1; round <= 5; round++) {
         List<Entry> added = log.random(round, 3, 200);
         store.write(List.of(log.write(hardState(round), 0, null, added)));
@@ -107,171 +94,139 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void aStoreGoesOnWhereItEnded() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      for (int round = 1; round <= 4; round++) {
-        try (LogStore store = opened(disk)) {
-          store.write(List.of(log.append(log.random(round, 10, 50))));
-        }
-        assertRecovers(disk, null, log);
-      }
-    }
-  }
-
-  @Test
-  default void writesOfAGroupTakeEffectInOrder() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        List<DurableWrite> group = new ArrayList<>();
-        group.add(log.write(hardState(1), 0, null, log.random(1, 5, 20)));
-        log.truncateFrom(4);
-        group.add(log.write(hardState(2), 4, null, log.random(2, 3, 20)));
-        group.add(log.append(log.random(2, 1, 20)));
-        log.truncateFrom(6);
-        group.add(log.write(hardState(3), 6, null, log.random(3, 2, 20)));
-        store.write(group);
-
-        assertSame(store.read(1, 100, 1 << 20), log.entries());
-      }
-      assertRecovers(disk, hardState(3), log);
-    }
-  }
-
-  @Test
-  default void partsOfAWriteTakeEffectInOrder() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(1, 10, 20))));
-        LogBase base = log.baseAt(5);
-        log.truncateFrom(8).dropThrough(5);
-        store.write(List.of(log.write(hardState(9), 8, base, log.random(4, 3, 20))));
-
-        assertSame(store.read(6, 100, 1 << 20), log.entries());
-      }
-      assertRecovers(disk, hardState(9), log);
-    }
-  }
-
-  @Test
-  default void anEmptyWriteChangesNothing() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.write(hardState(1), 0, null, log.random(1, 2, 20))));
-        store.write(List.of());
-        store.write(List.of(log.append(List.of())));
-      }
-      assertRecovers(disk, hardState(1), log);
-    }
-  }
-
-  @Test
-  default void hardStateStaysUntilReplaced() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.write(hardState(1), 0, null, List.of())));
-        store.write(List.of(log.append(log.random(1, 2, 20))));
-      }
-      assertRecovers(disk, hardState(1), log);
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.write(new byte[0], 0, null, List.of())));
-      }
-      assertRecovers(disk, new byte[0], log);
-    }
-  }
-
-  @Test
-  default void truncatedEntriesNeverComeBack() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(1, 20, 100))));
-        log.truncateFrom(6);
-        store.write(List.of(log.write(null, 6, null, List.of())));
-
-        assertThat(store.read(6, 20, 1 << 20)).isEmpty();
-        assertSame(store.read(1, 20, 1 << 20), log.entries());
-      }
-      assertRecovers(disk, null, log);
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(2, 2, 100))));
-        assertSame(store.read(1, 20, 1 << 20), log.entries());
-      }
+  public void aStoreGoesOnWhereItEnded() throws IOException {
+    for (int round = 1; round <= 4; round++) {
+      write(disk, log, log.random(round, 10, 50));
       assertRecovers(disk, null, log);
     }
   }
 
   @Test
-  default void truncatingBehindTheEndForgetsNothing() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(1, 3, 20))));
-        store.write(List.of(log.write(null, 4, null, log.random(2, 1, 20))));
-      }
-      assertRecovers(disk, null, log);
+  public void writesOfAGroupTakeEffectInOrder() throws IOException {
+    try (LogStore store = opened(disk)) {
+      List<DurableWrite> group = new ArrayList<>();
+      group.add(log.write(hardState(1), 0, null, log.random(1, 5, 20)));
+      log.truncateFrom(4);
+      group.add(log.write(hardState(2), 4, null, log.random(2, 3, 20)));
+      group.add(log.append(log.random(2, 1, 20)));
+      log.truncateFrom(6);
+      group.add(log.write(hardState(3), 6, null, log.random(3, 2, 20)));
+      store.write(group);
+
+      assertSame(store.read(1, 100, 1 << 20), log.entries());
     }
+    assertRecovers(disk, hardState(3), log);
   }
 
   @Test
-  default void aLogMayBeTruncatedToNothing() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(1, 3, 20))));
-        log.truncateFrom(1);
-        store.write(List.of(log.write(null, 1, null, List.of())));
-        assertThat(store.read(1, 3, 1 << 20)).isEmpty();
-      }
-      assertRecovers(disk, null, log);
+  public void partsOfAWriteTakeEffectInOrder() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(1, 10, 20))));
+      LogBase base = log.baseAt(5);
+      log.truncateFrom(8).dropThrough(5);
+      store.write(List.of(log.write(hardState(9), 8, base, log.random(4, 3, 20))));
+
+      assertSame(store.read(6, 100, 1 << 20), log.entries());
     }
+    assertRecovers(disk, hardState(9), log);
   }
 
   @Test
-  default void theLogBeginsAfterItsBase() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(1, 5, 20))));
-        store.write(List.of(log.append(log.random(2, 5, 20))));
-        LogBase base = log.baseAt(7);
-        log.dropThrough(7);
-        store.write(List.of(log.write(null, 0, base, List.of())));
-
-        assertThat(store.read(7, 10, 1 << 20)).isEmpty();
-        assertThat(store.read(1, 10, 1 << 20)).isEmpty();
-        assertSame(store.read(8, 10, 1 << 20), log.entries());
-      }
-      assertRecovers(disk, null, log);
+  public void anEmptyWriteChangesNothing() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(hardState(1), 0, null, log.random(1, 2, 20))));
+      store.write(List.of());
+      store.write(List.of(log.append(List.of())));
     }
+    assertRecovers(disk, hardState(1), log);
   }
 
   @Test
-  default void droppingEverythingLeavesAnEmptyLogBehindItsBase() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(2, 5, 20))));
-        LogBase base = log.baseAt(5);
-        log.dropThrough(5);
-        store.write(List.of(log.write(null, 0, base, List.of())));
-      }
-      assertRecovers(disk, null, log);
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(3, 2, 20))));
-        assertSame(store.read(6, 7, 1 << 20), log.entries());
-      }
-      assertRecovers(disk, null, log);
+  public void hardStateStaysUntilReplaced() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(hardState(1), 0, null, List.of())));
+      store.write(List.of(log.append(log.random(1, 2, 20))));
     }
+    assertRecovers(disk, hardState(1), log);
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(new byte[0], 0, null, List.of())));
+    }
+    assertRecovers(disk, new byte[0], log);
+  }
+
+  @Test
+  public void truncatedEntriesNeverComeBack() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(1, 20, 100))));
+      log.truncateFrom(6);
+      store.write(List.of(log.write(null, 6, null, List.of())));
+
+      assertThat(store.read(6, 20, 1 << 20)).isEmpty();
+      assertSame(store.read(1, 20, 1 << 20), log.entries());
+    }
+    assertRecovers(disk, null, log);
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(2, 2, 100))));
+      assertSame(store.read(1, 20, 1 << 20), log.entries());
+    }
+    assertRecovers(disk, null, log);
+  }
+
+  @Test
+  public void truncatingBehindTheEndForgetsNothing() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(1, 3, 20))));
+      store.write(List.of(log.write(null, 4, null, log.random(2, 1, 20))));
+    }
+    assertRecovers(disk, null, log);
+  }
+
+  @Test
+  public void aLogMayBeTruncatedToNothing() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(1, 3, 20))));
+      log.truncateFrom(1);
+      store.write(List.of(log.write(null, 1, null, List.of())));
+      assertThat(store.read(1, 3, 1 << 20)).isEmpty();
+    }
+    assertRecovers(disk, null, log);
+  }
+
+  @Test
+  public void theLogBeginsAfterItsBase() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(1, 5, 20))));
+      store.write(List.of(log.append(log.random(2, 5, 20))));
+      LogBase base = log.baseAt(7);
+      log.dropThrough(7);
+      store.write(List.of(log.write(null, 0, base, List.of())));
+
+      assertThat(store.read(7, 10, 1 << 20)).isEmpty();
+      assertThat(store.read(1, 10, 1 << 20)).isEmpty();
+      assertSame(store.read(8, 10, 1 << 20), log.entries());
+    }
+    assertRecovers(disk, null, log);
+  }
+
+  @Test
+  public void droppingEverythingLeavesAnEmptyLogBehindItsBase() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(2, 5, 20))));
+      LogBase base = log.baseAt(5);
+      log.dropThrough(5);
+      store.write(List.of(log.write(null, 0, base, List.of())));
+    }
+    assertRecovers(disk, null, log);
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(log.random(3, 2, 20))));
+      assertSame(store.read(6, 7, 1 << 20), log.entries());
+    }
+    assertRecovers(disk, null, log);
   }
 
   /** An installed snapshot replaces a log that ends before it, or that differs from it. */
   @Test
-  default void aLogIsResetBehindASnapshot() throws IOException {
+  public void aLogIsResetBehindASnapshot() throws IOException {
     LogFixture elsewhere = LogFixture.empty();
     elsewhere.random(1, 2, 20);
     elsewhere.random(5, 50, 20);
@@ -297,10 +252,8 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void aReadStopsAtItsBytesButGivesOneEntry() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk();
-        LogStore store = opened(disk)) {
+  public void aReadStopsAtItsBytesButGivesOneEntry() throws IOException {
+    try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(log.random(1, 10, 1000))));
       int size = log.entry(1).sizeBytes();
 
@@ -314,10 +267,8 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void aReadStaysWithinItsRange() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk();
-        LogStore store = opened(disk)) {
+  public void aReadStaysWithinItsRange() throws IOException {
+    try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(log.random(1, 10, 10))));
 
       assertSame(store.read(10, 10, 1 << 20), log.entries(10, 10));
@@ -328,66 +279,54 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void theTailIsTheEndOfTheLogWithinItsBytes() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(log.random(1, 30, 500))));
-      }
-      int size = log.entry(1).sizeBytes();
-      assertSame(tail(disk, 7L * size), log.entries(24, 30));
-      assertSame(tail(disk, 7L * size + size - 1), log.entries(24, 30));
-      assertSame(tail(disk, Long.MAX_VALUE), log.entries());
-      // Without the last entry a replica would not know what the next one must link to.
-      assertSame(tail(disk, 1), log.entries(30, 30));
-      assertSame(tail(disk, 0), log.entries(30, 30));
-    }
+  public void theTailIsTheEndOfTheLogWithinItsBytes() throws IOException {
+    write(disk, log, log.random(1, 30, 500));
+    int size = log.entry(1).sizeBytes();
+    assertSame(tail(disk, 7L * size), log.entries(24, 30));
+    assertSame(tail(disk, 7L * size + size - 1), log.entries(24, 30));
+    assertSame(tail(disk, Long.MAX_VALUE), log.entries());
+    // Without the last entry a replica would not know what the next one must link to.
+    assertSame(tail(disk, 1), log.entries(30, 30));
+    assertSame(tail(disk, 0), log.entries(30, 30));
   }
 
   @Test
-  default void configurationsAreCollectedFromTheWholeLog() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        log.configuration(1, "one");
-        log.random(1, 10, 100);
-        log.configuration(1, "two");
-        log.random(2, 10, 100);
-        log.configuration(2, "three");
-        log.random(2, 10, 100);
-        store.write(List.of(log.append(log.entries())));
-      }
-      assertThat(configurations(disk)).containsExactly("one", "two", "three");
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.write(null, 20, null, List.of())));
-      }
-      assertThat(configurations(disk)).containsExactly("one", "two");
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
-      }
-      assertThat(configurations(disk)).containsExactly("two");
+  public void configurationsAreCollectedFromTheWholeLog() throws IOException {
+    try (LogStore store = opened(disk)) {
+      log.configuration(1, "one");
+      log.random(1, 10, 100);
+      log.configuration(1, "two");
+      log.random(2, 10, 100);
+      log.configuration(2, "three");
+      log.random(2, 10, 100);
+      store.write(List.of(log.append(log.entries())));
     }
+    assertThat(configurations(disk)).containsExactly("one", "two", "three");
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(null, 20, null, List.of())));
+    }
+    assertThat(configurations(disk)).containsExactly("one", "two");
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
+    }
+    assertThat(configurations(disk)).containsExactly("two");
   }
 
   @Test
-  default void epochsAreKnownForEverySlot() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        for (int epoch = 2; epoch < 40; epoch += 3) {
-          store.write(List.of(log.append(log.random(epoch, epoch % 4 + 1, 10))));
-        }
-        LogBase base = log.baseAt(9);
-        log.dropThrough(9);
-        store.write(List.of(log.write(null, 0, base, List.of())));
+  public void epochsAreKnownForEverySlot() throws IOException {
+    try (LogStore store = opened(disk)) {
+      for (int epoch = 2; epoch < 40; epoch += 3) {
+        store.write(List.of(log.append(log.random(epoch, epoch % 4 + 1, 10))));
       }
-      assertRecovers(disk, null, log);
+      LogBase base = log.baseAt(9);
+      log.dropThrough(9);
+      store.write(List.of(log.write(null, 0, base, List.of())));
     }
+    assertRecovers(disk, null, log);
   }
 
   @Test
-  default void anEntryThatDoesNotLinkIsNeverAccepted() throws IOException {
-    LogFixture log = LogFixture.empty();
+  public void anEntryThatDoesNotLinkIsNeverAccepted() throws IOException {
     log.random(1, 3, 10);
     LogFixture other = log.fork();
     other.truncateFrom(3);
@@ -410,24 +349,19 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  default void largeEntriesAreStoredWhole() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk()) {
-      try (LogStore store = opened(disk)) {
-        store.write(List.of(log.append(List.of(log.random(1, 8 << 20), log.random(1, 1)))));
-        store.write(List.of(log.append(List.of(log.random(1, 3 << 20)))));
-        assertSame(store.read(1, 3, 1 << 20), log.entries(1, 1));
-        assertSame(store.read(1, 3, Integer.MAX_VALUE), log.entries());
-      }
-      assertRecovers(disk, null, log);
+  public void largeEntriesAreStoredWhole() throws IOException {
+    try (LogStore store = opened(disk)) {
+      store.write(List.of(log.append(List.of(log.random(1, 8 << 20), log.random(1, 1)))));
+      store.write(List.of(log.append(List.of(log.random(1, 3 << 20)))));
+      assertSame(store.read(1, 3, 1 << 20), log.entries(1, 1));
+      assertSame(store.read(1, 3, Integer.MAX_VALUE), log.entries());
     }
+    assertRecovers(disk, null, log);
   }
 
   @Test
-  default void theSizeFollowsWhatIsStored() throws IOException {
-    LogFixture log = LogFixture.empty();
-    try (LogDisk disk = disk();
-        LogStore store = opened(disk)) {
+  public void theSizeFollowsWhatIsStored() throws IOException {
+    try (LogStore store = opened(disk)) {
       assertThat(store.sizeBytes()).isNotNegative();
       store.write(List.of(log.append(log.random(1, 64, 1 << 16))));
       assertThat(store.sizeBytes()).isBetween(2L << 20, 16L << 20);
@@ -436,11 +370,9 @@ public interface LogStoreContract extends DamagedLogContract {
 
   /** One thread writes while others read: what they get is always a piece of one sound log. */
   @Test
-  default void readersBesideTheWriterSeeASoundLog() throws IOException {
-    LogFixture log = LogFixture.empty();
+  public void readersBesideTheWriterSeeASoundLog() throws IOException {
     AtomicBoolean done = new AtomicBoolean();
-    try (LogDisk disk = disk();
-        LogStore store = opened(disk)) {
+    try (LogStore store = opened(disk)) {
       List<CompletableFuture<Long>> readers = new ArrayList<>();
       for (int reader = 0; reader < 2; reader++) {
         long seed = reader;
@@ -474,7 +406,7 @@ public interface LogStoreContract extends DamagedLogContract {
 
   /** Random writes, reopenings and power failures against the model, {@link LogFixture}. */
   @Test
-  default void randomWritesBehaveAsTheModel() throws IOException {
+  public void randomWritesBehaveAsTheModel() throws IOException {
     LogDisk first = disk();
     LogStoreWalk.of(first, 1);
     for (long seed = 2; seed <= first.walks(); seed++) {
@@ -484,16 +416,10 @@ public interface LogStoreContract extends DamagedLogContract {
 
   @Test
   @Tag("slow")
-  default void manyRandomWritesBehaveAsTheModel() throws IOException {
+  public void manyRandomWritesBehaveAsTheModel() throws IOException {
     for (long seed = 2; seed <= 50; seed++) {
       LogStoreWalk.of(disk(), seed);
     }
-  }
-
-  private static LogStore opened(LogDisk disk) throws IOException {
-    LogStore store = disk.open();
-    store.recover(null, 1 << 20);
-    return store;
   }
 
   private static LogDisk crashCopy(LogDisk disk) throws IOException {
@@ -554,7 +480,7 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   /** Compares a recovered state with the model. */
-  static void assertState(DurableState state, byte @Nullable [] hardState, LogFixture log) {
+  public static void assertState(DurableState state, byte @Nullable [] hardState, LogFixture log) {
     assertThat(state.hardState()).isEqualTo(hardState);
     assertThat(state.base()).isEqualTo(log.base());
     assertSame(state.tail(), log.entries());
@@ -576,7 +502,7 @@ public interface LogStoreContract extends DamagedLogContract {
   }
 
   /** Compares entries byte for byte. */
-  static void assertSame(List<Entry> found, List<Entry> expected) {
+  public static void assertSame(List<Entry> found, List<Entry> expected) {
     assertThat(found).extracting(Entry::slot).isEqualTo(slots(expected));
     for (int i = 0; i < expected.size(); i++) {
       assertThat(found.get(i).frame()).isEqualTo(expected.get(i).frame());

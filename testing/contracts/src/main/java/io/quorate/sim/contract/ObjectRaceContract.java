@@ -19,20 +19,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * What every {@link ObjectStore} owes to several writers of one key: requests are under way at the
- * same time, through several stores, as several nodes would send them.
- */
+/** The part of {@link ObjectStoreContract} in which several stores write one key concurrently. */
 @Timeout(300)
-public interface ObjectRaceContract {
+public abstract class ObjectRaceContract {
+  final List<ObjectStore> opened = new ArrayList<>();
+  ObjectBucket bucket;
+  ObjectCalls calls;
+
   /** Requests that race for one key. */
-  int WRITERS = 16;
+  private static final int WRITERS = 16;
 
   /** A fresh, empty bucket; closed by the test. */
-  ObjectBucket bucket() throws IOException;
+  protected abstract ObjectBucket bucket() throws IOException;
 
   /** Sends one request of each writer at once, by turns through each store; their answers. */
   private static List<ObjectResult> race(List<ObjectCalls> stores, List<ObjectRequest> requests) {
@@ -89,165 +92,154 @@ public interface ObjectRaceContract {
     };
   }
 
+  @BeforeEach
+  final void openBucket() throws IOException {
+    bucket = bucket();
+    calls = open();
+  }
+
+  @AfterEach
+  final void closeBucket() throws IOException {
+    opened.forEach(ObjectStore::close);
+    bucket.close();
+  }
+
+  /** Opens another store on the bucket. */
+  final ObjectCalls open() throws IOException {
+    opened.add(bucket.open());
+    return new ObjectCalls(bucket, opened.getLast());
+  }
+
   @Test
-  default void ofManyCreatesOneWins() throws IOException {
-    try (ObjectBucket bucket = bucket();
-        ObjectStore one = bucket.open();
-        ObjectStore two = bucket.open()) {
-      List<ObjectCalls> stores =
-          List.of(new ObjectCalls(bucket, one), new ObjectCalls(bucket, two));
-      for (int round = 0; round < bucket.rounds(); round++) {
-        String key = bucket.prefix() + "slot-" + round;
-        List<ObjectRequest> requests = new ArrayList<>();
-        for (int writer = 0; writer < WRITERS; writer++) {
-          requests.add(new Create(key, bytes("writer " + writer + " of round " + round)));
-        }
-        List<ObjectResult> results = race(stores, requests);
-        assertOneWinner(stores.get(round % 2), requests, results, round);
+  public void ofManyCreatesOneWins() throws IOException {
+    List<ObjectCalls> stores = List.of(calls, open());
+    for (int round = 0; round < bucket.rounds(); round++) {
+      String key = bucket.prefix() + "slot-" + round;
+      List<ObjectRequest> requests = new ArrayList<>();
+      for (int writer = 0; writer < WRITERS; writer++) {
+        requests.add(new Create(key, bytes("writer " + writer + " of round " + round)));
       }
+      List<ObjectResult> results = race(stores, requests);
+      assertOneWinner(stores.get(round % 2), requests, results, round);
     }
   }
 
   @Test
-  default void ofManyReplacementsOneWins() throws IOException {
-    try (ObjectBucket bucket = bucket();
-        ObjectStore one = bucket.open();
-        ObjectStore two = bucket.open()) {
-      List<ObjectCalls> stores =
-          List.of(new ObjectCalls(bucket, one), new ObjectCalls(bucket, two));
-      String key = bucket.prefix() + "root";
-      String etag = stores.get(0).create(key, bytes("before"));
-      for (int round = 0; round < bucket.rounds(); round++) {
-        List<ObjectRequest> requests = new ArrayList<>();
-        for (int writer = 0; writer < WRITERS; writer++) {
-          requests.add(new Replace(key, bytes("writer " + writer + " of round " + round), etag));
-        }
-        List<ObjectResult> results = race(stores, requests);
-        assertOneWinner(stores.get(round % 2), requests, results, round);
-        etag = stores.get(0).read(key).etag();
+  public void ofManyReplacementsOneWins() throws IOException {
+    List<ObjectCalls> stores = List.of(calls, open());
+    String key = bucket.prefix() + "root";
+    String etag = stores.get(0).create(key, bytes("before"));
+    for (int round = 0; round < bucket.rounds(); round++) {
+      List<ObjectRequest> requests = new ArrayList<>();
+      for (int writer = 0; writer < WRITERS; writer++) {
+        requests.add(new Replace(key, bytes("writer " + writer + " of round " + round), etag));
       }
+      List<ObjectResult> results = race(stores, requests);
+      assertOneWinner(stores.get(round % 2), requests, results, round);
+      etag = stores.get(0).read(key).etag();
     }
   }
 
   @Test
-  default void aSealAndDataRaceForOneSlot() throws IOException {
-    try (ObjectBucket bucket = bucket();
-        ObjectStore leader = bucket.open();
-        ObjectStore sealer = bucket.open()) {
-      List<ObjectCalls> stores =
-          List.of(new ObjectCalls(bucket, leader), new ObjectCalls(bucket, sealer));
-      for (int round = 0; round < 2 * bucket.rounds(); round++) {
-        String key = bucket.prefix() + "slot-" + round;
-        ObjectRequest data = new Create(key, new byte[20_000]);
-        ObjectRequest seal = new Create(key, bytes("seal"));
-        List<ObjectRequest> requests =
-            round % 2 == 0 ? List.of(data, seal, data) : List.of(seal, data);
-        List<ObjectResult> results = race(stores, requests);
-        long stored = results.stream().filter(Stored.class::isInstance).count();
-        assertThat(stored).isLessThanOrEqualTo(1);
-        Found found = stores.get(0).read(key);
-        assertThat(found.bytes().length).isIn(4, 20_000);
-      }
+  public void aSealAndDataRaceForOneSlot() throws IOException {
+    List<ObjectCalls> stores = List.of(calls, open());
+    for (int round = 0; round < 2 * bucket.rounds(); round++) {
+      String key = bucket.prefix() + "slot-" + round;
+      ObjectRequest data = new Create(key, new byte[20_000]);
+      ObjectRequest seal = new Create(key, bytes("seal"));
+      List<ObjectRequest> requests =
+          round % 2 == 0 ? List.of(data, seal, data) : List.of(seal, data);
+      List<ObjectResult> results = race(stores, requests);
+      long stored = results.stream().filter(Stored.class::isInstance).count();
+      assertThat(stored).isLessThanOrEqualTo(1);
+      Found found = stores.get(0).read(key);
+      assertThat(found.bytes().length).isIn(4, 20_000);
     }
   }
 
   /** A counter kept by compare-and-swap loses nothing that was acknowledged. */
   @Test
-  default void aCounterLosesNothing() throws IOException {
-    try (ObjectBucket bucket = bucket();
-        ObjectStore one = bucket.open();
-        ObjectStore two = bucket.open()) {
-      List<ObjectCalls> stores =
-          List.of(new ObjectCalls(bucket, one), new ObjectCalls(bucket, two));
-      String key = bucket.prefix() + "root";
-      stores.get(0).create(key, bytes("0 nobody"));
-      int acknowledged = 0;
-      for (int round = 0; round < bucket.rounds(); round++) {
-        Found seen = stores.get(round % 2).read(key);
-        long count = count(seen.bytes());
-        List<ObjectRequest> requests = new ArrayList<>();
-        for (int writer = 0; writer < WRITERS; writer++) {
-          byte[] next = bytes((count + 1) + " " + round + "/" + writer);
-          requests.add(new Replace(key, next, seen.etag()));
-        }
-        List<ObjectResult> results = race(stores, requests);
-        Found now = stores.get((round + 1) % 2).read(key);
-        // One of them was executed, whoever was told so.
-        assertThat(count(now.bytes())).isEqualTo(count + 1);
-        acknowledged += (int) results.stream().filter(Stored.class::isInstance).count();
-        assertThat(acknowledged).isLessThanOrEqualTo(round + 1);
+  public void aCounterLosesNothing() throws IOException {
+    List<ObjectCalls> stores = List.of(calls, open());
+    String key = bucket.prefix() + "root";
+    stores.get(0).create(key, bytes("0 nobody"));
+    int acknowledged = 0;
+    for (int round = 0; round < bucket.rounds(); round++) {
+      Found seen = stores.get(round % 2).read(key);
+      long count = count(seen.bytes());
+      List<ObjectRequest> requests = new ArrayList<>();
+      for (int writer = 0; writer < WRITERS; writer++) {
+        byte[] next = bytes((count + 1) + " " + round + "/" + writer);
+        requests.add(new Replace(key, next, seen.etag()));
       }
-      assertThat(count(stores.get(1).read(key).bytes())).isEqualTo(bucket.rounds());
+      List<ObjectResult> results = race(stores, requests);
+      Found now = stores.get((round + 1) % 2).read(key);
+      // One of them was executed, whoever was told so.
+      assertThat(count(now.bytes())).isEqualTo(count + 1);
+      acknowledged += (int) results.stream().filter(Stored.class::isInstance).count();
+      assertThat(acknowledged).isLessThanOrEqualTo(round + 1);
     }
+    assertThat(count(stores.get(1).read(key).bytes())).isEqualTo(bucket.rounds());
   }
 
   /**
    * Reads beside replacements: each object whole, under its own ETag, never missing, never older.
    */
   @Test
-  default void readsBesideReplacementsAreWholeAndNeverOlder() throws IOException {
-    try (ObjectBucket bucket = bucket();
-        ObjectStore one = bucket.open();
-        ObjectStore two = bucket.open()) {
-      ObjectCalls writer = new ObjectCalls(bucket, one);
-      ObjectCalls reader = new ObjectCalls(bucket, two);
-      String key = bucket.prefix() + "root";
-      TreeMap<String, Long> versions = new TreeMap<>();
-      String etag = writer.create(key, versioned(0));
-      versions.put(etag, 0L);
-      for (long version = 1; version <= 2L * bucket.rounds(); version++) {
-        List<ObjectCalls.Call> calls = new ArrayList<>();
-        ObjectCalls.Call before = reader.begin(new Get(key, null));
-        ObjectCalls.Call write = writer.begin(new Replace(key, versioned(version), etag));
-        for (int i = 0; i < 4; i++) {
-          calls.add((i % 2 == 0 ? reader : writer).begin(new Get(key, null)));
-        }
-        calls.add(before);
-        ObjectResult written = writer.await(List.of(write)).get(0);
-        assertThat(written).isInstanceOf(Stored.class);
-        etag = ((Stored) written).etag();
-        versions.put(etag, version);
-        for (ObjectResult result : reader.await(calls)) {
-          if (!ObjectCalls.isClear(result)) {
-            continue;
-          }
-          assertThat(result).isInstanceOf(Found.class);
-          Found found = (Found) result;
-          long seen = version(found.bytes());
-          assertThat(seen).isIn(version - 1, version);
-          assertThat(versions).containsEntry(found.etag(), seen);
-        }
-        assertThat(version(reader.read(key).bytes())).isEqualTo(version);
+  public void readsBesideReplacementsAreWholeAndNeverOlder() throws IOException {
+    ObjectCalls writer = calls;
+    ObjectCalls reader = open();
+    String key = bucket.prefix() + "root";
+    TreeMap<String, Long> versions = new TreeMap<>();
+    String etag = writer.create(key, versioned(0));
+    versions.put(etag, 0L);
+    for (long version = 1; version <= 2L * bucket.rounds(); version++) {
+      List<ObjectCalls.Call> calls = new ArrayList<>();
+      ObjectCalls.Call before = reader.begin(new Get(key, null));
+      ObjectCalls.Call write = writer.begin(new Replace(key, versioned(version), etag));
+      for (int i = 0; i < 4; i++) {
+        calls.add((i % 2 == 0 ? reader : writer).begin(new Get(key, null)));
       }
+      calls.add(before);
+      ObjectResult written = writer.await(List.of(write)).get(0);
+      assertThat(written).isInstanceOf(Stored.class);
+      etag = ((Stored) written).etag();
+      versions.put(etag, version);
+      for (ObjectResult result : reader.await(calls)) {
+        if (!ObjectCalls.isClear(result)) {
+          continue;
+        }
+        assertThat(result).isInstanceOf(Found.class);
+        Found found = (Found) result;
+        long seen = version(found.bytes());
+        assertThat(seen).isIn(version - 1, version);
+        assertThat(versions).containsEntry(found.etag(), seen);
+      }
+      assertThat(version(reader.read(key).bytes())).isEqualTo(version);
     }
   }
 
   /** A key that is created, deleted and created again never shows anything but what was written. */
   @Test
-  default void createsAndDeletesOfOneKeyDoNotMix() throws IOException {
-    try (ObjectBucket bucket = bucket();
-        ObjectStore one = bucket.open();
-        ObjectStore two = bucket.open()) {
-      List<ObjectCalls> stores =
-          List.of(new ObjectCalls(bucket, one), new ObjectCalls(bucket, two));
-      String key = bucket.prefix() + "slot";
-      for (int round = 0; round < bucket.rounds(); round++) {
-        List<ObjectRequest> requests = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-          requests.add(new Create(key, versioned(round * 3L + i)));
-          requests.add(new Delete(key));
-          requests.add(new Get(key, null));
-        }
-        for (ObjectResult result : race(stores, requests)) {
-          if (result instanceof Found found) {
-            assertThat(version(found.bytes())).isBetween(0L, round * 3L + 2);
-          } else {
-            assertThat(result).isNotInstanceOf(ObjectResult.Refused.class);
-          }
-        }
-        stores.get(0).clear(new Delete(key));
-        assertThat(stores.get(1).clear(new Get(key, null))).isEqualTo(new ObjectResult.Absent());
+  public void createsAndDeletesOfOneKeyDoNotMix() throws IOException {
+    List<ObjectCalls> stores = List.of(calls, open());
+    String key = bucket.prefix() + "slot";
+    for (int round = 0; round < bucket.rounds(); round++) {
+      List<ObjectRequest> requests = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        requests.add(new Create(key, versioned(round * 3L + i)));
+        requests.add(new Delete(key));
+        requests.add(new Get(key, null));
       }
+      for (ObjectResult result : race(stores, requests)) {
+        if (result instanceof Found found) {
+          assertThat(version(found.bytes())).isBetween(0L, round * 3L + 2);
+        } else {
+          assertThat(result).isNotInstanceOf(ObjectResult.Refused.class);
+        }
+      }
+      stores.get(0).clear(new Delete(key));
+      assertThat(stores.get(1).clear(new Get(key, null))).isEqualTo(new ObjectResult.Absent());
     }
   }
 
@@ -266,7 +258,7 @@ public interface ObjectRaceContract {
     return version;
   }
 
-  private static byte[] bytes(String text) {
+  static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 }

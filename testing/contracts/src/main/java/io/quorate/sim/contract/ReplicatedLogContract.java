@@ -32,356 +32,334 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * What users are promised, on every backend and over every connection. A test class implements
- * {@link #group()}; JUnit runs the rest.
- */
+/** Tests the guarantees of {@link ReplicatedLog}, on any backend and connection. */
 @Timeout(300)
-public interface ReplicatedLogContract {
+public abstract class ReplicatedLogContract {
+  private LogGroup group;
 
   /** A fresh group with an empty state; closed by the test. */
-  LogGroup group();
+  protected abstract LogGroup group();
 
-  @Test
-  default void aCommandIsAnsweredWithItsResult() {
-    try (LogGroup group = group()) {
-      Session session = group.get(group.client().openSession());
-      Receipt first = group.get(session.submit(bytes("add x 5")));
-      Receipt second = group.get(session.submit(bytes("add x 2")));
+  @BeforeEach
+  final void startGroup() {
+    group = group();
+  }
 
-      assertThat(text(first.result())).isEqualTo("5");
-      assertThat(text(second.result())).isEqualTo("7");
-      assertThat(first.index()).isGreaterThan(session.id());
-      assertThat(second.index()).isGreaterThan(first.index());
-      assertThat(first.epoch()).isNotNegative();
-    }
+  @AfterEach
+  final void stopGroup() {
+    group.close();
   }
 
   @Test
-  default void readsSeeWhatWasAcknowledged() {
-    try (LogGroup group = group()) {
-      ReplicatedLog writer = group.client();
-      ReplicatedLog reader = group.client();
-      Session session = group.get(writer.openSession());
-      for (int i = 1; i <= 20; i++) {
-        Receipt receipt = group.get(session.submit(bytes("add x 1")));
-        assertThat(read(group, reader, "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("" + i);
-        assertThat(read(group, reader, "get x", ReadConsistency.local(receipt.index())))
-            .isEqualTo("" + i);
+  public void aCommandIsAnsweredWithItsResult() {
+    Session session = group.get(group.client().openSession());
+    Receipt first = group.get(session.submit(bytes("add x 5")));
+    Receipt second = group.get(session.submit(bytes("add x 2")));
+
+    assertThat(text(first.result())).isEqualTo("5");
+    assertThat(text(second.result())).isEqualTo("7");
+    assertThat(first.index()).isGreaterThan(session.id());
+    assertThat(second.index()).isGreaterThan(first.index());
+    assertThat(first.epoch()).isNotNegative();
+  }
+
+  @Test
+  public void readsSeeWhatWasAcknowledged() {
+    ReplicatedLog writer = group.client();
+    ReplicatedLog reader = group.client();
+    Session session = group.get(writer.openSession());
+    for (int i = 1; i <= 20; i++) {
+      Receipt receipt = group.get(session.submit(bytes("add x 1")));
+      assertThat(read(group, reader, "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("" + i);
+      assertThat(read(group, reader, "get x", ReadConsistency.local(receipt.index())))
+          .isEqualTo("" + i);
+    }
+    ReadConsistency bounded = ReadConsistency.bounded(Duration.ofMinutes(5));
+    assertThat(Long.parseLong(read(group, reader, "get x", bounded))).isBetween(0L, 20L);
+  }
+
+  @Test
+  public void anOrderedSessionKeepsTheOrderOfItsCalls() {
+    Session session = group.get(group.client().openSession());
+    List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+    StringBuilder expected = new StringBuilder();
+    for (int i = 0; i < 200; i++) {
+      answers.add(session.submit(bytes("note w" + i)));
+      expected.append(i == 0 ? "" : " ").append("w").append(i);
+      if (i == 100) {
+        group.disturb();
       }
-      ReadConsistency bounded = ReadConsistency.bounded(Duration.ofMinutes(5));
-      assertThat(Long.parseLong(read(group, reader, "get x", bounded))).isBetween(0L, 20L);
     }
+    long before = 0;
+    for (CompletableFuture<Receipt> answer : answers) {
+      Receipt receipt = group.get(answer);
+      assertThat(receipt.index()).isGreaterThan(before);
+      before = receipt.index();
+    }
+    assertThat(read(group, group.client(), "diary", ReadConsistency.LINEARIZABLE))
+        .isEqualTo(expected.toString());
   }
 
   @Test
-  default void anOrderedSessionKeepsTheOrderOfItsCalls() {
-    try (LogGroup group = group()) {
-      Session session = group.get(group.client().openSession());
+  public void commandsTakeEffectOnceWhateverHappens() {
+    SessionOptions unordered = new SessionOptions(Order.NONE, Duration.ofHours(1));
+    List<Session> sessions = new ArrayList<>();
+    for (int client = 0; client < 4; client++) {
+      ReplicatedLog log = group.client();
+      sessions.add(group.get(client % 2 == 0 ? log.openSession() : log.openSession(unordered)));
+    }
+    int acknowledged = 0;
+    for (int round = 0; round < 12; round++) {
       List<CompletableFuture<Receipt>> answers = new ArrayList<>();
-      StringBuilder expected = new StringBuilder();
-      for (int i = 0; i < 200; i++) {
-        answers.add(session.submit(bytes("note w" + i)));
-        expected.append(i == 0 ? "" : " ").append("w").append(i);
-        if (i == 100) {
-          group.disturb();
+      for (Session session : sessions) {
+        for (int i = 0; i < 10; i++) {
+          answers.add(session.submit(bytes("add x 1")));
         }
       }
-      long before = 0;
+      if (round % 4 == 1) {
+        group.disturb();
+      }
       for (CompletableFuture<Receipt> answer : answers) {
-        Receipt receipt = group.get(answer);
-        assertThat(receipt.index()).isGreaterThan(before);
-        before = receipt.index();
+        group.get(answer);
+        acknowledged++;
       }
-      assertThat(read(group, group.client(), "diary", ReadConsistency.LINEARIZABLE))
-          .isEqualTo(expected.toString());
+    }
+    assertThat(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE))
+        .isEqualTo("" + acknowledged);
+  }
+
+  @Test
+  public void aBatchIsAppliedInItsOrderHoweverLarge() {
+    Session session = group.get(group.client().openSession());
+    List<byte[]> commands = new ArrayList<>();
+    for (int i = 0; i < 3000; i++) {
+      commands.add(bytes("add x 1"));
+    }
+    List<CompletableFuture<Receipt>> answers = session.submitAll(commands);
+    group.disturb();
+    for (int i = 0; i < 3000; i++) {
+      assertThat(text(group.get(answers.get(i)).result())).isEqualTo("" + (i + 1));
     }
   }
 
   @Test
-  default void commandsTakeEffectOnceWhateverHappens() {
-    try (LogGroup group = group()) {
-      SessionOptions unordered = new SessionOptions(Order.NONE, Duration.ofHours(1));
-      List<Session> sessions = new ArrayList<>();
-      for (int client = 0; client < 4; client++) {
-        ReplicatedLog log = group.client();
-        sessions.add(group.get(client % 2 == 0 ? log.openSession() : log.openSession(unordered)));
+  public void aCommandWithATicketIsAppliedOnceThoughItsClientEnds() {
+    int expected = 0;
+    for (int round = 0; round < 3; round++) {
+      ReplicatedLog log = group.client();
+      Session session = group.get(log.openSession());
+      List<byte[]> tickets = new ArrayList<>();
+      List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        answers.add(session.submitRepeatable(bytes("add x 1"), tickets::add));
       }
-      int acknowledged = 0;
-      for (int round = 0; round < 12; round++) {
-        List<CompletableFuture<Receipt>> answers = new ArrayList<>();
-        for (Session session : sessions) {
-          for (int i = 0; i < 10; i++) {
-            answers.add(session.submit(bytes("add x 1")));
-          }
-        }
-        if (round % 4 == 1) {
-          group.disturb();
-        }
-        for (CompletableFuture<Receipt> answer : answers) {
-          group.get(answer);
-          acknowledged++;
-        }
+      if (round == 1) {
+        group.disturb();
       }
-      assertThat(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE))
-          .isEqualTo("" + acknowledged);
-    }
-  }
+      log.close();
 
-  @Test
-  default void aBatchIsAppliedInItsOrderHoweverLarge() {
-    try (LogGroup group = group()) {
-      Session session = group.get(group.client().openSession());
-      List<byte[]> commands = new ArrayList<>();
-      for (int i = 0; i < 3000; i++) {
-        commands.add(bytes("add x 1"));
-      }
-      List<CompletableFuture<Receipt>> answers = session.submitAll(commands);
-      group.disturb();
-      for (int i = 0; i < 3000; i++) {
-        assertThat(text(group.get(answers.get(i)).result())).isEqualTo("" + (i + 1));
-      }
-    }
-  }
-
-  @Test
-  default void aCommandWithATicketIsAppliedOnceThoughItsClientEnds() {
-    try (LogGroup group = group()) {
-      int expected = 0;
-      for (int round = 0; round < 3; round++) {
-        ReplicatedLog log = group.client();
-        Session session = group.get(log.openSession());
-        List<byte[]> tickets = new ArrayList<>();
-        List<CompletableFuture<Receipt>> answers = new ArrayList<>();
-        for (int i = 0; i < 8; i++) {
-          answers.add(session.submitRepeatable(bytes("add x 1"), tickets::add));
-        }
-        if (round == 1) {
-          group.disturb();
-        }
-        log.close();
-
-        ReplicatedLog later = group.client();
-        for (int i = 0; i < 8; i++) {
-          expected++;
-          if (failureOrNull(group, answers.get(i)) != null) {
-            Receipt receipt = group.get(later.repeat(tickets.get(i)));
-            assertThat(text(receipt.result())).isEqualTo("" + expected);
-            if (i == 7) {
-              Receipt again = group.get(later.repeat(tickets.get(i)));
-              assertThat(again.index()).isEqualTo(receipt.index());
-            }
+      ReplicatedLog later = group.client();
+      for (int i = 0; i < 8; i++) {
+        expected++;
+        if (failureOrNull(group, answers.get(i)) != null) {
+          Receipt receipt = group.get(later.repeat(tickets.get(i)));
+          assertThat(text(receipt.result())).isEqualTo("" + expected);
+          if (i == 7) {
+            Receipt again = group.get(later.repeat(tickets.get(i)));
+            assertThat(again.index()).isEqualTo(receipt.index());
           }
         }
       }
-      assertThat(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE))
-          .isEqualTo("" + expected);
     }
+    assertThat(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE))
+        .isEqualTo("" + expected);
   }
 
   @Test
-  default void aFailureOfTheStateMachineIsAResult() {
-    try (LogGroup group = group()) {
-      Session session = group.get(group.client().openSession());
-      ConsensusException failure = failureOf(group, session.submit(bytes("fail once")));
-      assertThat(failure).isInstanceOf(CommandFailed.class);
-      assertThat(failure.outcome()).isEqualTo(Outcome.APPLIED);
+  public void aFailureOfTheStateMachineIsAResult() {
+    Session session = group.get(group.client().openSession());
+    ConsensusException failure = failureOf(group, session.submit(bytes("fail once")));
+    assertThat(failure).isInstanceOf(CommandFailed.class);
+    assertThat(failure.outcome()).isEqualTo(Outcome.APPLIED);
 
-      group.get(session.submit(bytes("note after")));
-      assertThat(read(group, group.client(), "diary", ReadConsistency.LINEARIZABLE))
-          .isEqualTo("once after");
-    }
+    group.get(session.submit(bytes("note after")));
+    assertThat(read(group, group.client(), "diary", ReadConsistency.LINEARIZABLE))
+        .isEqualTo("once after");
   }
 
   @Test
-  default void sessionsHaveIdsOfTheirOwn() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      List<Long> ids = new ArrayList<>();
-      for (int i = 0; i < 5; i++) {
-        Session session = group.get(log.openSession());
-        assertThat(ids).doesNotContain(session.id());
-        ids.add(session.id());
-        group.get(session.submit(bytes("note s" + i)));
-      }
-      assertThat(ids).isSorted();
+  public void sessionsHaveIdsOfTheirOwn() {
+    ReplicatedLog log = group.client();
+    List<Long> ids = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      Session session = group.get(log.openSession());
+      assertThat(ids).doesNotContain(session.id());
+      ids.add(session.id());
+      group.get(session.submit(bytes("note s" + i)));
     }
+    assertThat(ids).isSorted();
   }
 
   @Test
-  default void aCommandWithoutASessionIsApplied() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      Receipt receipt = group.get(log.submitIdempotent(bytes("add y 1")));
-      assertThat(receipt.index()).isPositive();
-      // At least once: a lost answer may have made the client repeat it.
-      assertThat(Long.parseLong(read(group, log, "get y", ReadConsistency.LINEARIZABLE)))
-          .isPositive();
-    }
+  public void aCommandWithoutASessionIsApplied() {
+    ReplicatedLog log = group.client();
+    Receipt receipt = group.get(log.submitIdempotent(bytes("add y 1")));
+    assertThat(receipt.index()).isPositive();
+    // At least once: a lost answer may have made the client repeat it.
+    assertThat(Long.parseLong(read(group, log, "get y", ReadConsistency.LINEARIZABLE)))
+        .isPositive();
   }
 
   /** What it says it did not apply is not there; so only what nobody knows may be there or not. */
   @Test
-  default void aCommandForOneEpochIsAppliedUnderThatOneOnly() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      long epoch = group.get(log.submitIdempotent(bytes("add x 1"))).epoch();
-      assertThat(failureOf(group, log.submitAs(epoch + 1000, bytes("add x 1"))))
-          .isInstanceOf(NotLeader.class)
-          .hasMessageContaining("epoch " + (epoch + 1000) + " no longer leads");
-      int applied = 1;
-      int unknown = 0;
-      for (int i = 0; i < 40; i++) {
-        if (i == 10) {
+  public void aCommandForOneEpochIsAppliedUnderThatOneOnly() {
+    ReplicatedLog log = group.client();
+    long epoch = group.get(log.submitIdempotent(bytes("add x 1"))).epoch();
+    assertThat(failureOf(group, log.submitAs(epoch + 1000, bytes("add x 1"))))
+        .isInstanceOf(NotLeader.class)
+        .hasMessageContaining("epoch " + (epoch + 1000) + " no longer leads");
+    int applied = 1;
+    int unknown = 0;
+    for (int i = 0; i < 40; i++) {
+      if (i == 10) {
+        group.disturb();
+      }
+      CompletableFuture<Receipt> answer = log.submitAs(epoch, bytes("add x 1"));
+      ConsensusException failure = failureOrNull(group, answer);
+      if (failure == null) {
+        assertThat(answer.join().epoch()).isEqualTo(epoch);
+        applied++;
+      } else if (failure.outcome() == Outcome.INDETERMINATE) {
+        unknown++;
+      }
+    }
+    assertThat(Integer.parseInt(read(group, log, "get x", ReadConsistency.LINEARIZABLE)))
+        .isBetween(applied, applied + unknown);
+  }
+
+  @Test
+  public void aClosedSessionTakesNoCommands() {
+    ReplicatedLog log = group.client();
+    Session session = group.get(log.openSession());
+    group.get(session.submit(bytes("add x 1")));
+    session.close();
+    ConsensusException failure = failureOf(group, session.submit(bytes("add x 1")));
+
+    assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(read(group, log, "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("1");
+  }
+
+  @Test
+  public void aClosedClientRefusesEverything() {
+    ReplicatedLog log = group.client();
+    Session session = group.get(log.openSession());
+    log.close();
+
+    assertThat(failureOf(group, session.submit(bytes("add x 1")))).isInstanceOf(Closed.class);
+    assertThat(failureOf(group, log.openSession())).isInstanceOf(Closed.class);
+    assertThat(failureOf(group, log.read(bytes("get x"), ReadConsistency.LINEARIZABLE)))
+        .isInstanceOf(Closed.class);
+    assertThat(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("0");
+  }
+
+  @Test
+  public void whatIsInFlightEndsWithTheClient() {
+    ReplicatedLog log = group.client();
+    Session session = group.get(log.openSession());
+    List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      answers.add(session.submit(bytes("add x 1")));
+    }
+    log.close();
+    int known = 0;
+    int open = 0;
+    for (CompletableFuture<Receipt> answer : answers) {
+      ConsensusException failure = failureOrNull(group, answer);
+      known += failure == null ? 1 : 0;
+      open += failure != null && failure.outcome() == Outcome.INDETERMINATE ? 1 : 0;
+    }
+    long applied =
+        Long.parseLong(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE));
+    assertThat(applied).isBetween((long) known, (long) known + open);
+  }
+
+  @Test
+  public void eventsComeOnceAndInOrderWhateverHappens() {
+    ReplicatedLog log = group.client();
+    Session session = group.get(log.openSession());
+    List<String> told = new ArrayList<>();
+    List<String> heard = new ArrayList<>();
+    try (Watch watch = group.client().watch(1)) {
+      for (int round = 0; round < 12; round++) {
+        if (round % 4 == 1) {
           group.disturb();
         }
-        CompletableFuture<Receipt> answer = log.submitAs(epoch, bytes("add x 1"));
-        ConsensusException failure = failureOrNull(group, answer);
-        if (failure == null) {
-          assertThat(answer.join().epoch()).isEqualTo(epoch);
-          applied++;
-        } else if (failure.outcome() == Outcome.INDETERMINATE) {
-          unknown++;
+        List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+          String word = "w" + round + "-" + i;
+          answers.add(session.submit(bytes("tell " + word + "," + word + "!")));
+          told.add(word);
+          told.add(word + "!");
+        }
+        answers.forEach(group::get);
+        while (round % 3 == 2 && heard.size() < told.size()) {
+          heard.add(text(group.next(watch).payload()));
         }
       }
-      assertThat(Integer.parseInt(read(group, log, "get x", ReadConsistency.LINEARIZABLE)))
-          .isBetween(applied, applied + unknown);
     }
+    assertThat(heard).isEqualTo(told);
   }
 
   @Test
-  default void aClosedSessionTakesNoCommands() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      Session session = group.get(log.openSession());
-      group.get(session.submit(bytes("add x 1")));
-      session.close();
-      ConsensusException failure = failureOf(group, session.submit(bytes("add x 1")));
-
-      assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-      assertThat(read(group, log, "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("1");
+  public void aWatchGoesOnWhereAnotherOneEnded() {
+    ReplicatedLog log = group.client();
+    Session session = group.get(log.openSession());
+    long first = group.get(session.submit(bytes("tell a,b"))).index();
+    long second = group.get(session.submit(bytes("tell c"))).index();
+    Event within;
+    try (Watch watch = log.watch(first)) {
+      within = group.next(watch);
     }
-  }
-
-  @Test
-  default void aClosedClientRefusesEverything() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      Session session = group.get(log.openSession());
-      log.close();
-
-      assertThat(failureOf(group, session.submit(bytes("add x 1")))).isInstanceOf(Closed.class);
-      assertThat(failureOf(group, log.openSession())).isInstanceOf(Closed.class);
-      assertThat(failureOf(group, log.read(bytes("get x"), ReadConsistency.LINEARIZABLE)))
-          .isInstanceOf(Closed.class);
-      assertThat(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("0");
+    assertThat(text(within.payload())).isEqualTo("a");
+    try (Watch watch = log.watch(within.index(), within.ordinal() + 1)) {
+      assertThat(text(group.next(watch).payload())).isEqualTo("b");
     }
-  }
-
-  @Test
-  default void whatIsInFlightEndsWithTheClient() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      Session session = group.get(log.openSession());
-      List<CompletableFuture<Receipt>> answers = new ArrayList<>();
-      for (int i = 0; i < 50; i++) {
-        answers.add(session.submit(bytes("add x 1")));
-      }
-      log.close();
-      int known = 0;
-      int open = 0;
-      for (CompletableFuture<Receipt> answer : answers) {
-        ConsensusException failure = failureOrNull(group, answer);
-        known += failure == null ? 1 : 0;
-        open += failure != null && failure.outcome() == Outcome.INDETERMINATE ? 1 : 0;
-      }
-      long applied =
-          Long.parseLong(read(group, group.client(), "get x", ReadConsistency.LINEARIZABLE));
-      assertThat(applied).isBetween((long) known, (long) known + open);
-    }
-  }
-
-  @Test
-  default void eventsComeOnceAndInOrderWhateverHappens() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      Session session = group.get(log.openSession());
-      List<String> told = new ArrayList<>();
-      List<String> heard = new ArrayList<>();
-      try (Watch watch = group.client().watch(1)) {
-        for (int round = 0; round < 12; round++) {
-          if (round % 4 == 1) {
-            group.disturb();
-          }
-          List<CompletableFuture<Receipt>> answers = new ArrayList<>();
-          for (int i = 0; i < 10; i++) {
-            String word = "w" + round + "-" + i;
-            answers.add(session.submit(bytes("tell " + word + "," + word + "!")));
-            told.add(word);
-            told.add(word + "!");
-          }
-          answers.forEach(group::get);
-          while (round % 3 == 2 && heard.size() < told.size()) {
-            heard.add(text(group.next(watch).payload()));
-          }
-        }
-      }
-      assertThat(heard).isEqualTo(told);
-    }
-  }
-
-  @Test
-  default void aWatchGoesOnWhereAnotherOneEnded() {
-    try (LogGroup group = group()) {
-      ReplicatedLog log = group.client();
-      Session session = group.get(log.openSession());
-      long first = group.get(session.submit(bytes("tell a,b"))).index();
-      long second = group.get(session.submit(bytes("tell c"))).index();
-      Event within;
-      try (Watch watch = log.watch(first)) {
-        within = group.next(watch);
-      }
-      assertThat(text(within.payload())).isEqualTo("a");
-      try (Watch watch = log.watch(within.index(), within.ordinal() + 1)) {
-        assertThat(text(group.next(watch).payload())).isEqualTo("b");
-      }
-      try (Watch watch = log.watch(within.index() + 1)) {
-        assertThat(group.next(watch).index()).isEqualTo(second);
-      }
+    try (Watch watch = log.watch(within.index() + 1)) {
+      assertThat(group.next(watch).index()).isEqualTo(second);
     }
   }
 
   /** Several clients, reads and writes, and disturbances: the history must be linearizable. */
   @Test
-  default void historiesAreLinearizable() {
-    try (LogGroup group = group()) {
-      History history = new History();
-      List<ReplicatedLog> logs = new ArrayList<>();
-      List<Session> sessions = new ArrayList<>();
-      for (int client = 0; client < 4; client++) {
-        logs.add(group.client());
-        sessions.add(group.get(logs.get(client).openSession()));
-      }
-      for (int round = 0; round < 40; round++) {
-        List<CompletableFuture<?>> answers = new ArrayList<>();
-        for (int client = 0; client < 4; client++) {
-          String key = "k" + (round + client) % 2;
-          answers.add(write(history, client, sessions.get(client), key));
-          answers.add(read(history, client + 4, logs.get((client + 1) % 4), key));
-        }
-        if (round % 13 == 5) {
-          group.disturb();
-        }
-        answers.forEach(group::get);
-      }
-      Verdict verdict = Linearizability.check(history, Models.counter());
-
-      assertThat(verdict.passed()).as(verdict.text()).isTrue();
-      assertThat(history.size()).isEqualTo(320);
+  public void historiesAreLinearizable() {
+    History history = new History();
+    List<ReplicatedLog> logs = new ArrayList<>();
+    List<Session> sessions = new ArrayList<>();
+    for (int client = 0; client < 4; client++) {
+      logs.add(group.client());
+      sessions.add(group.get(logs.get(client).openSession()));
     }
+    for (int round = 0; round < 40; round++) {
+      List<CompletableFuture<?>> answers = new ArrayList<>();
+      for (int client = 0; client < 4; client++) {
+        String key = "k" + (round + client) % 2;
+        answers.add(write(history, client, sessions.get(client), key));
+        answers.add(read(history, client + 4, logs.get((client + 1) % 4), key));
+      }
+      if (round % 13 == 5) {
+        group.disturb();
+      }
+      answers.forEach(group::get);
+    }
+    Verdict verdict = Linearizability.check(history, Models.counter());
+
+    assertThat(verdict.passed()).as(verdict.text()).isTrue();
+    assertThat(history.size()).isEqualTo(320);
   }
 
   private static CompletableFuture<?> write(

@@ -13,7 +13,6 @@ import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.version.UpgradeRequest;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
@@ -118,10 +117,13 @@ final class SumGroup {
 
   /** Asks the leader to activate the newest version, and returns "done" or why it refuses. */
   String upgrade() {
-    CompletableFuture<String> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
     byte[] request = new UpgradeRequest(0, false, false).encode();
-    leader().ask(replica -> replica.ask(Gateway.Subject.UPGRADE, request, new Answer(answer), 0));
-    return await(answer).join();
+    leader()
+        .ask(replica -> replica.ask(Gateway.Subject.UPGRADE, request, new FutureReply(answer), 0));
+    return await(answer)
+        .handle((result, error) -> error == null ? "done" : error.getMessage())
+        .join();
   }
 
   String awaitHalt(SimNode node) {
@@ -170,20 +172,5 @@ final class SumGroup {
   private static String healthOf(SimNode node) {
     ReplicaReport report = node.report();
     return node.id() + " " + (report == null ? "is down" : report.role() + " " + report.health());
-  }
-
-  private record Answer(CompletableFuture<String> text) implements Gateway.ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      text.complete("done");
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      text.complete(refusal.toString());
-    }
-
-    @Override
-    public void flush() {}
   }
 }

@@ -13,29 +13,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * What every {@link Transport} owes. A test class of an adapter implements {@link #network()};
- * JUnit runs the rest.
- */
+/** The tests that every {@link Transport} must pass. */
 @Timeout(120)
-public interface TransportContract {
+public abstract class TransportContract {
+
   /** The first replica. */
-  NodeId A = NodeId.of("a");
+  protected static final NodeId A = NodeId.of("a");
 
   /** The second replica. */
-  NodeId B = NodeId.of("b");
+  protected static final NodeId B = NodeId.of("b");
 
   /** The third replica. */
-  NodeId C = NodeId.of("c");
+  protected static final NodeId C = NodeId.of("c");
+
+  private TransportNetwork network;
+  private End a;
+  private End b;
 
   /** Fresh places; closed by the test. */
-  TransportNetwork network() throws IOException;
+  protected abstract TransportNetwork network() throws IOException;
 
   /** One replica and what it received. Safe for several threads. */
-  final class End implements Transport.Listener, AutoCloseable {
+  private static final class End implements Transport.Listener, AutoCloseable {
     private static final int PROBE = -1;
 
     private final TransportNetwork network;
@@ -110,39 +114,42 @@ public interface TransportContract {
           .isTrue();
     }
 
-    private void end() {
-      transport.close();
-    }
-
     @Override
     public void close() {
-      end();
+      transport.close();
     }
   }
 
-  @Test
-  default void messagesArriveInBothDirections() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B)) {
-      a.reach(b);
-      b.reach(a);
-      a.send(b, Parcel.of(1, 7));
-      b.send(a, Parcel.of(2, 8));
-      a.awaitCount(1);
-      b.awaitCount(1);
+  @BeforeEach
+  final void openEnds() throws IOException {
+    network = network();
+    a = new End(network, A);
+    b = new End(network, B);
+  }
 
-      assertThat(b.received()).containsExactly(Parcel.of(1, 7));
-      assertThat(a.received()).containsExactly(Parcel.of(2, 8));
-    }
+  @AfterEach
+  final void closeEnds() throws IOException {
+    b.close();
+    a.close();
+    network.close();
   }
 
   @Test
-  default void everybodyKnowsTheSender() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B);
-        End c = new End(network, C)) {
+  public void messagesArriveInBothDirections() throws IOException {
+    a.reach(b);
+    b.reach(a);
+    a.send(b, Parcel.of(1, 7));
+    b.send(a, Parcel.of(2, 8));
+    a.awaitCount(1);
+    b.awaitCount(1);
+
+    assertThat(b.received()).containsExactly(Parcel.of(1, 7));
+    assertThat(a.received()).containsExactly(Parcel.of(2, 8));
+  }
+
+  @Test
+  public void everybodyKnowsTheSender() throws IOException {
+    try (End c = new End(network, C)) {
       a.reach(c);
       b.reach(c);
       a.send(c, Parcel.of(1, 1));
@@ -157,125 +164,103 @@ public interface TransportContract {
   }
 
   @Test
-  default void messagesOfASenderArriveInOrder() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B)) {
-      a.reach(b);
-      List<Parcel> sent = new ArrayList<>();
-      Random random = new Random(3);
-      while (sent.size() < 2000) {
-        Parcel[] together = new Parcel[1 + random.nextInt(20)];
-        for (int i = 0; i < together.length; i++) {
-          together[i] = Parcel.of(1, sent.size());
-          sent.add(together[i]);
-        }
-        a.send(b, together);
-        if (sent.size() % 10 == 0) {
-          b.awaitCount(sent.size());
-        }
+  public void messagesOfASenderArriveInOrder() throws IOException {
+    a.reach(b);
+    List<Parcel> sent = new ArrayList<>();
+    Random random = new Random(3);
+    while (sent.size() < 2000) {
+      Parcel[] together = new Parcel[1 + random.nextInt(20)];
+      for (int i = 0; i < together.length; i++) {
+        together[i] = Parcel.of(1, sent.size());
+        sent.add(together[i]);
       }
-      b.awaitCount(sent.size());
-
-      assertThat(b.received()).isEqualTo(sent);
+      a.send(b, together);
+      if (sent.size() % 10 == 0) {
+        b.awaitCount(sent.size());
+      }
     }
+    b.awaitCount(sent.size());
+
+    assertThat(b.received()).isEqualTo(sent);
   }
 
   @Test
-  default void attachmentsArriveUnchanged() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B)) {
-      a.reach(b);
-      List<List<byte[]>> sent = new ArrayList<>();
-      for (int[] sizes :
-          new int[][] {{0}, {1, 0, 5}, {1 << 16}, {3 << 20}, {1 << 20, 7, 1 << 20}}) {
-        List<byte[]> attachments = new ArrayList<>();
-        for (int size : sizes) {
-          byte[] bytes = new byte[size];
-          new Random(size).nextBytes(bytes);
-          attachments.add(bytes);
-        }
-        sent.add(attachments);
-        a.send(b, new Parcel(1, sent.size(), attachments));
-        b.awaitCount(sent.size());
+  public void attachmentsArriveUnchanged() throws IOException {
+    a.reach(b);
+    List<List<byte[]>> sent = new ArrayList<>();
+    for (int[] sizes : new int[][] {{0}, {1, 0, 5}, {1 << 16}, {3 << 20}, {1 << 20, 7, 1 << 20}}) {
+      List<byte[]> attachments = new ArrayList<>();
+      for (int size : sizes) {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        attachments.add(bytes);
       }
+      sent.add(attachments);
+      a.send(b, new Parcel(1, sent.size(), attachments));
+      b.awaitCount(sent.size());
+    }
 
-      for (int i = 0; i < sent.size(); i++) {
-        List<byte[]> found = b.received().get(i).attachments();
-        assertThat(found).hasSameSizeAs(sent.get(i));
-        for (int j = 0; j < found.size(); j++) {
-          assertThat(found.get(j)).isEqualTo(sent.get(i).get(j));
-        }
+    for (int i = 0; i < sent.size(); i++) {
+      List<byte[]> found = b.received().get(i).attachments();
+      assertThat(found).hasSameSizeAs(sent.get(i));
+      for (int j = 0; j < found.size(); j++) {
+        assertThat(found.get(j)).isEqualTo(sent.get(i).get(j));
       }
     }
   }
 
   /** Nothing is thrown, and the caller is not held up: the suite's time limit would strike. */
   @Test
-  default void sendingToNobodyDropsTheMessages() throws IOException {
+  public void sendingToNobodyDropsTheMessages() throws IOException {
     byte[] large = new byte[100_000];
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B)) {
-      b.end();
-      for (int i = 0; i < 5000; i++) {
-        a.send(b, new Parcel(1, i, List.of(large)));
-      }
-      assertThat(b.count()).isZero();
+    b.close();
+    for (int i = 0; i < 5000; i++) {
+      a.send(b, new Parcel(1, i, List.of(large)));
     }
+    assertThat(b.count()).isZero();
   }
 
   @Test
-  default void aPeerIsFoundAgainAfterItsRestart() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A)) {
-      for (int life = 1; life <= 3; life++) {
-        try (End b = new End(network, B)) {
-          a.reach(b);
-          b.reach(a);
-          a.send(b, Parcel.of(1, life));
-          b.awaitParcel(Parcel.of(1, life));
-          b.send(a, Parcel.of(2, life));
-          a.awaitParcel(Parcel.of(2, life));
-          a.forget();
-        }
-        // Lost, or, if it was on its way, for the next life.
-        a.transport.send(B, List.of(Parcel.of(3, life)));
+  public void aPeerIsFoundAgainAfterItsRestart() throws IOException {
+    b.close();
+    for (int life = 1; life <= 3; life++) {
+      try (End b = new End(network, B)) {
+        a.reach(b);
+        b.reach(a);
+        a.send(b, Parcel.of(1, life));
+        b.awaitParcel(Parcel.of(1, life));
+        b.send(a, Parcel.of(2, life));
+        a.awaitParcel(Parcel.of(2, life));
+        a.forget();
       }
-      assertThat(a.received()).containsExactly(Parcel.of(2, 1), Parcel.of(2, 2), Parcel.of(2, 3));
+      // Lost, or, if it was on its way, for the next life.
+      a.transport.send(B, List.of(Parcel.of(3, life)));
     }
+    assertThat(a.received()).containsExactly(Parcel.of(2, 1), Parcel.of(2, 2), Parcel.of(2, 3));
   }
 
   @Test
-  default void onePeerThatIsDownDoesNotDisturbTheOthers() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B)) {
-      a.reach(b);
-      for (int i = 0; i < 500; i++) {
-        a.transport.send(C, List.of(Parcel.of(9, i)));
-        a.send(b, Parcel.of(1, i));
-        if (i % 50 == 49) {
-          b.awaitCount(i + 1);
-        }
+  public void onePeerThatIsDownDoesNotDisturbTheOthers() throws IOException {
+    a.reach(b);
+    for (int i = 0; i < 500; i++) {
+      a.transport.send(C, List.of(Parcel.of(9, i)));
+      a.send(b, Parcel.of(1, i));
+      if (i % 50 == 49) {
+        b.awaitCount(i + 1);
       }
-      assertThat(b.received()).hasSize(500);
     }
+    assertThat(b.received()).hasSize(500);
   }
 
   @Test
-  default void afterCloseNothingIsSentOrReceived() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B);
-        End c = new End(network, C)) {
+  public void afterCloseNothingIsSentOrReceived() throws IOException {
+    try (End c = new End(network, C)) {
       a.reach(b);
       c.reach(b);
       b.reach(c);
-      a.end();
+      a.close();
       a.send(b, Parcel.of(1, 1));
-      a.end();
+      a.close();
       c.send(b, Parcel.of(2, 1));
       b.awaitCount(1);
 
@@ -284,31 +269,27 @@ public interface TransportContract {
   }
 
   @Test
-  default void severalThreadsMaySend() throws IOException {
-    try (TransportNetwork network = network();
-        End a = new End(network, A);
-        End b = new End(network, B)) {
-      assumeTrue(network.threaded(), "one thread runs everything here");
-      a.reach(b);
-      List<CompletableFuture<Void>> threads = new ArrayList<>();
-      for (int lane = 0; lane < 4; lane++) {
-        int own = lane;
-        threads.add(
-            CompletableFuture.runAsync(() -> {
-              for (int i = 0; i < 200; i++) {
-                a.send(b, Parcel.of(own, i));
-              }
-            }));
-      }
-      threads.forEach(CompletableFuture::join);
-      b.awaitCount(800);
+  public void severalThreadsMaySend() throws IOException {
+    assumeTrue(network.threaded(), "one thread runs everything here");
+    a.reach(b);
+    List<CompletableFuture<Void>> threads = new ArrayList<>();
+    for (int lane = 0; lane < 4; lane++) {
+      int own = lane;
+      threads.add(
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 200; i++) {
+              a.send(b, Parcel.of(own, i));
+            }
+          }));
+    }
+    threads.forEach(CompletableFuture::join);
+    b.awaitCount(800);
 
-      for (int lane = 0; lane < 4; lane++) {
-        int own = lane;
-        List<Parcel> inLane = b.received().stream().filter(p -> p.lane() == own).toList();
-        assertThat(inLane).hasSize(200);
-        assertThat(inLane).extracting(Parcel::number).isSorted();
-      }
+    for (int lane = 0; lane < 4; lane++) {
+      int own = lane;
+      List<Parcel> inLane = b.received().stream().filter(p -> p.lane() == own).toList();
+      assertThat(inLane).hasSize(200);
+      assertThat(inLane).extracting(Parcel::number).isSorted();
     }
   }
 }

@@ -6,7 +6,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.sim.memory.MemoryLogStore;
 import java.util.Optional;
 
-final class MemoryLogStoreTest implements LogStoreContract {
+final class MemoryLogStoreTest extends LogStoreContract {
   @Override
   public LogDisk disk() {
     return new Adapter(new MemoryLogStore.Disk());

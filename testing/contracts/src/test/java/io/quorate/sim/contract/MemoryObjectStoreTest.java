@@ -4,7 +4,7 @@ package io.quorate.sim.contract;
 
 import io.quorate.sim.memory.MemoryObjectStore;
 
-final class MemoryObjectStoreTest implements ObjectStoreContract {
+final class MemoryObjectStoreTest extends ObjectStoreContract {
   @Override
   public ObjectBucket bucket() {
     return new MemoryObjectStore.Bucket()::open;

@@ -7,7 +7,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.sim.memory.MemorySnapshotStore;
 import java.util.Optional;
 
-final class MemorySnapshotStoreTest implements SnapshotStoreContract {
+final class MemorySnapshotStoreTest extends SnapshotStoreContract {
   @Override
   public SnapshotDisk snapshotDisk() {
     return new Adapter(new MemorySnapshotStore.Disk());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Nested;
 final class SimObjectStoreContractTest {
 
   @Nested
-  final class Calm implements ObjectStoreContract {
+  final class Calm extends ObjectStoreContract {
     @Override
     public ObjectBucket bucket() {
       return new Bucket(StoreOptions.CALM);
@@ -24,7 +24,7 @@ final class SimObjectStoreContractTest {
   }
 
   @Nested
-  final class Odd implements ObjectStoreContract {
+  final class Odd extends ObjectStoreContract {
     @Override
     public ObjectBucket bucket() {
       Bucket bucket =

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The shipped client library and runtime, over a protocol that is as simple as can be. */
-final class SimReplicatedLogTest implements ReplicatedLogContract {
+final class SimReplicatedLogTest extends ReplicatedLogContract {
   private static final ClientOptions OPTIONS =
       new ClientOptions(
           Duration.ofSeconds(30),

@@ -13,7 +13,7 @@ import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.World;
 import java.util.function.BooleanSupplier;
 
-final class SimTransportTest implements TransportContract {
+final class SimTransportTest extends TransportContract {
 
   @Override
   public TransportNetwork network() {

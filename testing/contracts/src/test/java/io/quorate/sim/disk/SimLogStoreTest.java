@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The simulated log keeps the contract of the real one, and breaks as it says. */
-final class SimLogStoreTest implements LogStoreContract {
+final class SimLogStoreTest extends LogStoreContract {
   private static final class Disk implements LogDisk {
     private final SimDisk disk = new SimDisk();
 

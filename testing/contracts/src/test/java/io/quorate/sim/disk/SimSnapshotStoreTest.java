@@ -9,7 +9,7 @@ import io.quorate.sim.contract.SnapshotStoreContract;
 import io.quorate.sim.world.CrashSwitch;
 
 /** The simulated snapshots keep the contract of the real ones. */
-final class SimSnapshotStoreTest implements SnapshotStoreContract {
+final class SimSnapshotStoreTest extends SnapshotStoreContract {
   private static final class Disk implements SnapshotDisk {
     private final SimDisk disk = new SimDisk();
 

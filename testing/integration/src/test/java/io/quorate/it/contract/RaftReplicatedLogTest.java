@@ -7,7 +7,7 @@ import io.quorate.sim.contract.ReplicatedLogContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-final class RaftReplicatedLogTest implements ReplicatedLogContract {
+final class RaftReplicatedLogTest extends ReplicatedLogContract {
   @TempDir private Path folder;
 
   @Override

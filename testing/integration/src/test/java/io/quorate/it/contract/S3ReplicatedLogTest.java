@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All groups share one endpoint on a folder; each has a prefix of its own. */
-final class S3ReplicatedLogTest implements ReplicatedLogContract {
+final class S3ReplicatedLogTest extends ReplicatedLogContract {
   private static final AtomicInteger GROUPS = new AtomicInteger();
 
   @TempDir private static Path objects;

@@ -7,7 +7,7 @@ import io.quorate.sim.contract.ReplicatedLogContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-final class VsrReplicatedLogTest implements ReplicatedLogContract {
+final class VsrReplicatedLogTest extends ReplicatedLogContract {
   @TempDir private Path folder;
 
   @Override

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("external")
 @Timeout(600)
-final class CephTest implements ObjectStoreContract {
+final class CephTest extends ObjectStoreContract {
   private static final AtomicInteger BUCKETS = new AtomicInteger();
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 

@@ -7,7 +7,7 @@ import io.quorate.sim.contract.ObjectStoreContract;
 import java.io.IOException;
 
 /** The adapter of the AWS SDK and the server prove each other. */
-final class EndpointInMemoryContractTest implements ObjectStoreContract {
+final class EndpointInMemoryContractTest extends ObjectStoreContract {
   @Override
   public ObjectBucket bucket() throws IOException {
     return EndpointBucket.start(S3Endpoint.Options.DEFAULT);

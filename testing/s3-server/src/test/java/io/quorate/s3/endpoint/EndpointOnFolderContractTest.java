@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * once are worth their time only now and then.
  */
 @Tag("slow")
-final class EndpointOnFolderContractTest implements ObjectStoreContract {
+final class EndpointOnFolderContractTest extends ObjectStoreContract {
   @TempDir Path temporary;
 
   @Override
