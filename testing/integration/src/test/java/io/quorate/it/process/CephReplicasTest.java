@@ -5,19 +5,14 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.store.CephGateway;
-import io.quorate.node.QuorateClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three processes with their log in a bucket of an S3 server that is not ours: run by {@code
@@ -25,50 +20,26 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("external")
 @Timeout(900)
-class CephReplicasTest {
-  @TempDir private static Path folder;
-  private static CephGateway gateway;
-  private static ReplicaGroup group;
-  private static QuorateClient client;
+class CephReplicasTest extends ReplicaProcesses {
+  @AutoClose private CephGateway gateway;
 
-  @BeforeAll
-  static void start() throws IOException {
+  @Override
+  ReplicaGroup startGroup() throws IOException {
     gateway = CephGateway.start(folder.resolve("ceph"));
-    group =
-        ReplicaGroup.start(
-            folder,
-            List.of("n1", "n2", "n3"),
-            """
-            backend = s3
-              s3 {
-                bucket = %s
-                prefix = prod
-                region = us-east-1
-                endpoint = "%s"
-                max-puts-per-second = 0
-              }
-            """
-                .formatted(CephGateway.BUCKET, gateway.url()));
-    client = group.connect();
-  }
-
-  @AfterAll
-  static void stop() {
-    if (client != null) {
-      client.close();
-    }
-    if (group != null) {
-      group.close();
-    }
-    if (gateway != null) {
-      gateway.close();
-    }
-  }
-
-  @BeforeEach
-  void allRun() {
-    group.startMissing();
-    group.awaitCaughtUp(client);
+    return ReplicaGroup.start(
+        folder,
+        List.of("n1", "n2", "n3"),
+        """
+        backend = s3
+          s3 {
+            bucket = %s
+            prefix = prod
+            region = us-east-1
+            endpoint = "%s"
+            max-puts-per-second = 0
+          }
+        """
+            .formatted(CephGateway.BUCKET, gateway.url()));
   }
 
   @Test

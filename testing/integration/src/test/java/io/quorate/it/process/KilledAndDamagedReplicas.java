@@ -9,80 +9,22 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.disk.LogKind;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three processes of one backend with default timeouts: killed under load, all at a time, and
  * damaged on disk.
  */
-@Timeout(300)
-@Tag("full")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class KilledAndDamagedReplicas {
-  /**
-   * Longest time without progress when a leader dies. On a quiet machine it is well below 2 s; the
-   * bound is generous because others may use the cores of a test.
-   */
-  private static final Duration GAP_MAX = Duration.ofSeconds(10);
-
-  private ReplicaGroup group;
-  private QuorateClient client;
+abstract class KilledAndDamagedReplicas extends KilledReplicas {
 
   abstract String backend();
 
-  @BeforeAll
-  void start(@TempDir Path folder) throws IOException {
-    group =
-        ReplicaGroup.start(
-            folder,
-            List.of("n1", "n2", "n3"),
-            "backend = " + backend() + ", rocksdb.log = rocksdb");
-    client = group.connect();
-  }
-
-  @AfterAll
-  void stop() {
-    if (client != null) {
-      client.close();
-    }
-    if (group != null) {
-      group.close();
-    }
-  }
-
-  @BeforeEach
-  void allRun() {
-    group.startMissing();
-    group.awaitCaughtUp(client);
-  }
-
-  @Test
-  void aLoadOutlivesItsLeader() throws IOException {
-    loadWhileTheLeaderIsKilled("a-", 10_000);
-  }
-
-  @Test
-  @Tag("slow")
-  void aBigLoadOutlivesItsLeader() throws IOException {
-    loadWhileTheLeaderIsKilled("big-", 100_000);
-  }
-
-  private void loadWhileTheLeaderIsKilled(String prefix, int keys) throws IOException {
-    Duration gap = LeaderKilled.run(group, client, prefix, keys);
-    System.out.printf(
-        Locale.ROOT, "%s, leader killed: no progress for %d ms%n", backend(), gap.toMillis());
-    assertThat(gap).as("longest time without progress (target: 2 s)").isLessThan(GAP_MAX);
+  @Override
+  ReplicaGroup startGroup() throws IOException {
+    return ReplicaGroup.start(
+        folder, List.of("n1", "n2", "n3"), "backend = " + backend() + ", rocksdb.log = rocksdb");
   }
 
   @Test

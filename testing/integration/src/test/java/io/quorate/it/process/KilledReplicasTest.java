@@ -5,75 +5,22 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.port.ReplicaReport;
-import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three processes, some of them killed, under load: nothing acknowledged is lost, nothing is
  * applied twice, and the group goes on.
  */
-@Timeout(300)
-@Tag("full")
-class KilledReplicasTest {
-  /**
-   * Longest time without progress when a leader dies. On a quiet machine it is well below 2 s; the
-   * bound is generous because others may use the cores of a test.
-   */
-  private static final Duration GAP_MAX = Duration.ofSeconds(10);
+class KilledReplicasTest extends KilledReplicas {
 
-  @TempDir private static Path folder;
-  private static ReplicaGroup group;
-  private static QuorateClient client;
-
-  @BeforeAll
-  static void start() throws IOException {
-    group = ReplicaGroup.start(folder);
-    client = group.connect();
-  }
-
-  @AfterAll
-  static void stop() {
-    if (client != null) {
-      client.close();
-    }
-    if (group != null) {
-      group.close();
-    }
-  }
-
-  @BeforeEach
-  void allRun() {
-    group.startMissing();
-    group.awaitCaughtUp(client);
-  }
-
-  @Test
-  void aLoadOutlivesItsLeader() throws IOException {
-    loadWhileTheLeaderIsKilled("a-", 10_000);
-  }
-
-  @Test
-  @Tag("slow")
-  void aBigLoadOutlivesItsLeader() throws IOException {
-    loadWhileTheLeaderIsKilled("big-", 100_000);
-  }
-
-  private static void loadWhileTheLeaderIsKilled(String prefix, int keys) throws IOException {
-    Duration gap = LeaderKilled.run(group, client, prefix, keys);
-    assertThat(gap).as("longest time without progress (target: 2 s)").isLessThan(GAP_MAX);
+  @Override
+  ReplicaGroup startGroup() throws IOException {
+    return ReplicaGroup.start(folder);
   }
 
   @Test
@@ -118,30 +65,7 @@ class KilledReplicasTest {
 
   @Test
   void aLeaderThatIsToStopHandsOver() {
-    Traffic increments =
-        Traffic.start(client.log(), 4, 2, (store, number) -> store.increment("d", 1));
-    increments.awaitMore(200);
-    String leader = group.awaitLeader(client);
-    increments.watchGap();
-
-    group.process(leader).terminate();
-    int code = group.process(leader).awaitExit();
-    String next = group.awaitLeader(client);
-    increments.awaitMore(200);
-    increments.stop();
-
-    assertThat(code).as(group.process(leader).output()).isZero();
-    assertThat(group.process(leader).out()).endsWith(leader + " has stopped\n");
-    assertThat(next).isNotEqualTo(leader);
-    assertThat(increments.longestGap())
-        .as("longest time without progress (target: 2 s)")
-        .isLessThan(GAP_MAX);
-    assertThat(Contents.valueOf(client, "d")).isEqualTo(Long.toString(increments.acknowledged()));
-    ReplicaReport report = ReplicaGroup.reports(client).get(next);
-    assertThat(report).isNotNull();
-    assertThat(report.protocol().roleReason())
-        .as("why " + next + " leads")
-        .contains("on request of the last leader");
+    assertThat(terminateLeader(failoverMax())).contains("on request of the last leader");
   }
 
   @Test
@@ -162,7 +86,7 @@ class KilledReplicasTest {
         .containsExactly("e-before", "e-fitting");
   }
 
-  private static Command put(String key, String value) {
+  private Command put(String key, String value) {
     return Command.run("kv", "put", key, value, "--config", group.config(), "--timeout", "90s");
   }
 
