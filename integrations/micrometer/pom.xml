@@ -55,5 +55,10 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-sim</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -50,5 +50,10 @@
       <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-sim</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ class BackupCommandsTest {
               members { a = "127.0.0.1:%s", b = "127.0.0.1:%s" }
             }
             """
-                .formatted(folder.resolve("new"), free(), free()));
+                .formatted(folder.resolve("new"), FreePorts.one(), FreePorts.one()));
     CommandRun planned = run("restore", backup, "--config", config.toString(), "--dry-run");
     assertThat(planned.out()).contains("a of group copy (vsr) would be prepared in ");
     assertThat(folder.resolve("new")).doesNotExist();
@@ -95,12 +95,6 @@ class BackupCommandsTest {
         .contains("a of group copy (vsr) is prepared in " + folder.resolve("new/copy/a"))
         .contains("--node b --restore ");
     assertThat(folder.resolve("new/copy/b")).doesNotExist();
-  }
-
-  private static int free() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 
   private static CommandRun run(String command, String... more) {

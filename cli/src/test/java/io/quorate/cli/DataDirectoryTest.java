@@ -9,13 +9,12 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,14 +26,7 @@ class DataDirectoryTest {
 
   @TempDir private Path folder;
   private String kind = "auto";
-  private int port;
-
-  @BeforeEach
-  void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      port = socket.getLocalPort();
-    }
-  }
+  private final int port = FreePorts.one();
 
   @Test
   void filesOfAnotherGroupAreRefused() throws IOException {

@@ -8,12 +8,11 @@ import io.quorate.api.NodeId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoMachine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,21 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class EffectCommandsTest {
   /** Has each command done as an effect: its first word is the type. */
-  private static final class Office implements StateMachine {
+  private static final class Office extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       String text = new String(command, StandardCharsets.UTF_8);
       context.emit(Effect.of(text.substring(0, text.indexOf(' ')), "desk\u001b[31m", command));
       return new byte[0];
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 
   @TempDir private Path folder;

@@ -10,6 +10,8 @@ import io.quorate.api.NodeId;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,7 +37,7 @@ class HttpPagesTest {
 
   @Test
   void aReplicaIsReadyWhileItKnowsALeaderAndWellWithoutOne() throws Exception {
-    Endpoint at = Endpoint.parse(RunningGroup.freeAddress());
+    Endpoint at = Endpoint.parse(FreePorts.address());
     AtomicBoolean ending = new AtomicBoolean();
     try (HttpPages pages = HttpPages.open(at);
         RunningGroup group = new RunningGroup(folder)) {
@@ -77,7 +79,7 @@ class HttpPagesTest {
 
   @Test
   void anAddressInUseIsNamedWithTheSetting() throws IOException {
-    Endpoint at = Endpoint.parse(RunningGroup.freeAddress());
+    Endpoint at = Endpoint.parse(FreePorts.address());
     try (HttpPages first = HttpPages.open(at)) {
       assertThat(first).isNotNull();
       assertThatThrownBy(() -> HttpPages.open(at))

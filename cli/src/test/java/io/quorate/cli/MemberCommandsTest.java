@@ -15,6 +15,8 @@ import io.quorate.node.QuorateNode.Belonging;
 import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,15 +168,14 @@ class MemberCommandsTest {
     Path file = folder.resolve("quorate.conf");
     String text =
         "quorate { group = orders, backend = raft, data-dir = \"%s\", members { n1 = \"%s\" } }"
-            .formatted(folder.resolve("data"), RunningGroup.freeAddress());
+            .formatted(folder.resolve("data"), FreePorts.address());
     Files.writeString(file, text);
     try (QuorateNode alone = start(file, N1);
         KvClient store = KvClient.open(alone.log()).join()) {
       store.put("key", "old").join();
     }
     String more = "quorate.members { n2 = \"%s\", n3 = \"%s\" }";
-    Files.writeString(
-        file, text + "\n" + more.formatted(RunningGroup.freeAddress(), RunningGroup.freeAddress()));
+    Files.writeString(file, text + "\n" + more.formatted(FreePorts.address(), FreePorts.address()));
     try (QuorateNode n2 = start(file, N2);
         QuorateNode n3 = start(file, N3);
         KvClient store = KvClient.open(n2.log()).join()) {

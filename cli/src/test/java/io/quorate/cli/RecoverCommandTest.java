@@ -2,6 +2,7 @@
 
 package io.quorate.cli;
 
+import static io.quorate.disk.files.DurableFiles.delete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -10,11 +11,10 @@ import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,13 +145,5 @@ class RecoverCommandTest {
         && status.leader() != null
         && status.lastSlot() >= 20
         && status.durableSlot() == status.lastSlot();
-  }
-
-  private static void delete(Path path) throws IOException {
-    try (Stream<Path> all = Files.walk(path)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
   }
 }

@@ -8,6 +8,8 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -74,18 +76,11 @@ final class RunningGroup implements AutoCloseable {
     nodes.put(node, QuorateNode.start(QuorateConfig.load(config, node), new KvStateMachine()));
   }
 
-  /** An address at which nobody listens. */
-  static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
-  }
-
   /**
    * Starts a replica that waits to be taken in; returns {@code name=address}, as commands want it.
    */
   String join(String name) throws IOException {
-    String address = freeAddress();
+    String address = FreePorts.address();
     NodeId node = NodeId.of(name);
     nodes.put(
         node,

@@ -11,8 +11,9 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,10 +30,7 @@ class S3StatusTest {
   @TempDir private Path folder;
 
   private Path config() throws IOException {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0)) {
-      port = socket.getLocalPort();
-    }
+    int port = FreePorts.one();
     return Files.writeString(
         folder.resolve("quorate.conf"),
         """

@@ -4,39 +4,19 @@ package io.quorate.cli;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Session;
-import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.CommandId;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The configuration of a group of one, whose state machine echoes its commands. */
 final class SingleReplica {
-  private record Echo(int version) implements StateMachine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      return command;
-    }
-
-    @Override
-    public byte[] query(byte[] query) {
-      return query;
-    }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int snapshotVersion) {}
-  }
 
   private final Path config;
 
@@ -57,7 +37,7 @@ final class SingleReplica {
             """
                 .formatted(
                     backend,
-                    RunningGroup.freeAddress(),
+                    FreePorts.address(),
                     folder.resolve("data"),
                     folder.resolve("bucket")));
   }
@@ -67,7 +47,14 @@ final class SingleReplica {
   }
 
   QuorateNode start(int version) {
-    return QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new Echo(version));
+    StateMachine echo =
+        new EchoMachine() {
+          @Override
+          public int version() {
+            return version;
+          }
+        };
+    return QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), echo);
   }
 
   /** Starts version 1, submits a command, stops, and returns the id of the command. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

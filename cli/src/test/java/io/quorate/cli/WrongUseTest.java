@@ -4,6 +4,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -172,7 +173,7 @@ class WrongUseTest {
   void aDataFolderThatIsAFileIsNamed() throws IOException {
     Files.writeString(folder.resolve("data"), "in the way");
 
-    CommandRun run = serve(config(freePort()));
+    CommandRun run = serve(config(FreePorts.one()));
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains(folder.resolve("data").toString()).hasLineCount(1);
@@ -227,7 +228,8 @@ class WrongUseTest {
   @Test
   void aGroupThatIsNotThereIsNamed() throws IOException {
     CommandRun run =
-        CommandRun.of("kv", "get", "--connect", "127.0.0.1:" + freePort(), "--timeout", "1s", "a");
+        CommandRun.of(
+            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.one(), "--timeout", "1s", "a");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).startsWith("quorate: no replica can be reached: ");
@@ -249,11 +251,5 @@ class WrongUseTest {
         }
         """
             .formatted(port, folder.resolve("data")));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 }

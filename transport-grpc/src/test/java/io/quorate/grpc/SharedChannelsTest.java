@@ -13,6 +13,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse;
 import io.quorate.grpc.proto.health.HealthGrpc;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

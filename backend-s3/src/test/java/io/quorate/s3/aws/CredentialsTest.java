@@ -8,11 +8,11 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -180,10 +180,7 @@ final class CredentialsTest {
 
   @Test
   void aProxyInTheWayIsNamed() throws Exception {
-    int port;
-    try (ServerSocket nobody = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = nobody.getLocalPort();
-    }
+    int port = FreePorts.one();
     environment.put("http_proxy", "http://127.0.0.1:" + port);
     environment.put("AWS_ACCESS_KEY_ID", "KEY");
     environment.put("AWS_SECRET_ACCESS_KEY", "secret");

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.probe;
 
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.port.ObjectStore;
@@ -9,7 +10,6 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.probe.BadStore.Flaw;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +39,6 @@ final class TriedStoreTest {
   private static TriedStore tried(ObjectStore store) {
     return new TriedStore(
         store, "the bucket orders", ROOT, "orders/probe/", SHORT, Thread::startVirtualThread);
-  }
-
-  private static ObjectResult call(ObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, Long.MAX_VALUE, result::complete);
-    return result.join();
   }
 
   @Test

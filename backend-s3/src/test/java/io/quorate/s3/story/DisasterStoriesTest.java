@@ -2,6 +2,8 @@
 
 package io.quorate.s3.story;
 
+import static io.quorate.sim.contract.Await.call;
+
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -15,7 +17,6 @@ import io.quorate.sim.memory.MemoryObjectStore;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 
 /** Restores into a bucket, with options drawn from the seed. */
 public final class DisasterStoriesTest implements DisasterStories {
@@ -41,11 +42,5 @@ public final class DisasterStoriesTest implements DisasterStories {
         }
       }
     };
-  }
-
-  private static ObjectResult call(ObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
-    store.submit(request, Long.MAX_VALUE, answer::complete);
-    return answer.join();
   }
 }

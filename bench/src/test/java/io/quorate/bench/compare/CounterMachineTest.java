@@ -6,36 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.core.log.Bytes;
+import io.quorate.sim.machine.TestContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 class CounterMachineTest {
-  private static final ApplyContext ANYWHERE =
-      new ApplyContext() {
-        @Override
-        public long index() {
-          return 1;
-        }
-
-        @Override
-        public long epoch() {
-          return 1;
-        }
-
-        @Override
-        public long timeNanos() {
-          return 1;
-        }
-
-        @Override
-        public RandomGenerator random() {
-          return new SplittableRandom(1);
-        }
-      };
+  private static final ApplyContext ANYWHERE = new TestContext();
 
   private final CounterMachine machine = new CounterMachine(2, 2);
 

@@ -14,17 +14,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
-import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,35 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One whole replica, read through a registry. */
 final class ReplicaMetricsTest {
-  private static final class Echo implements StateMachine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      return command;
-    }
-
-    @Override
-    public byte[] query(byte[] query) {
-      return query;
-    }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
-  }
 
   @TempDir private Path folder;
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   private QuorateNode start(String backend) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.one();
     Map<String, String> settings =
         Map.of(
             "group",
@@ -80,7 +54,7 @@ final class ReplicaMetricsTest {
             "folder",
             "s3.folder",
             folder.resolve("bucket").toString());
-    return QuorateNode.start(QuorateConfig.parse("", NodeId.of("n1"), settings), new Echo());
+    return QuorateNode.start(QuorateConfig.parse("", NodeId.of("n1"), settings), new EchoMachine());
   }
 
   private static void work(QuorateNode node) {

@@ -28,8 +28,6 @@ import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.session.Nonce;
 import io.quorate.node.ClientSettings;
@@ -37,10 +35,9 @@ import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class CommandSpansTest {
   /** Answers a command with itself, and throws on an empty one. */
-  private static final class Echo implements StateMachine {
+  private static final class Echo extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       if (command.length == 0) {
@@ -65,19 +62,6 @@ final class CommandSpansTest {
       }
       return command;
     }
-
-    @Override
-    public byte[] query(byte[] query) {
-      return query;
-    }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 
   private static final byte[] COMMAND = {7};
@@ -109,13 +93,9 @@ final class CommandSpansTest {
             .set("group", "orders")
             .set("backend", "raft")
             .set("data-dir", folder.toString());
-    List<ServerSocket> free = new ArrayList<>();
+    List<Integer> ports = FreePorts.some(members);
     for (int i = 1; i <= members; i++) {
-      free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      group.member("n" + i, "127.0.0.1:" + free.getLast().getLocalPort());
-    }
-    for (ServerSocket each : free) {
-      each.close();
+      group.member("n" + i, "127.0.0.1:" + ports.get(i - 1));
     }
     return group;
   }

@@ -4,10 +4,10 @@ package io.quorate.samples.accounts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.contract.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,10 +18,7 @@ class AccountsTest {
 
   @Test
   void theAccountsGoOnWhereTheyWere() throws IOException {
-    String address;
-    try (ServerSocket socket = new ServerSocket(0)) {
-      address = "127.0.0.1:" + socket.getLocalPort();
-    }
+    String address = FreePorts.address();
     assertThat(run(address)).isEqualTo("ann has 300 cents left\nben has 200\n");
     assertThat(run(address)).isEqualTo("ann has 600 cents left\nben has 400\n");
   }

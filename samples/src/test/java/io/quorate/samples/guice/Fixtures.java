@@ -19,15 +19,12 @@ import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.samples.guice.Shop.Command;
 import io.quorate.samples.guice.Shop.Total;
+import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.memory.MemoryLogStore;
 import io.quorate.sim.memory.MemorySnapshotStore;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,20 +48,12 @@ final class Fixtures {
 
   private Fixtures() {}
 
-  static String freeAddress() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** Returns the settings of a group with the single member n1, without a backend. */
   static ConfigBuilder settings(String group, Path directory) {
     return QuorateConfig.builder()
         .set("group", group)
         .set("data-dir", directory)
-        .member("n1", freeAddress());
+        .member("n1", FreePorts.address());
   }
 
   static QuorateConfig raft(String group, Path directory) {

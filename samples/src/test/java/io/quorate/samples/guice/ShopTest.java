@@ -5,6 +5,7 @@ package io.quorate.samples.guice;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.contract.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class ShopTest {
   void runsOnEveryBackend(String backend, @TempDir Path directory) throws InterruptedException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    ShopMain.run(backend, directory, Fixtures.freeAddress(), new PrintStream(out, true, UTF_8));
+    ShopMain.run(backend, directory, FreePorts.address(), new PrintStream(out, true, UTF_8));
 
     assertThat(out.toString(UTF_8).lines())
         .containsExactly("charged ann 120", "ann has paid 120 on " + backend);

@@ -12,6 +12,7 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.DurableFiles;
 import io.quorate.disk.segments.SegmentDamage;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,7 +62,7 @@ final class DamagedSegmentsTest extends LogScene {
       assertThat(inspected()).contains("sound: slots 1 to 20");
       assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
       log.truncateFrom(1);
-      Disks.delete(path);
+      DurableFiles.delete(path);
       path = Disks.fresh();
     }
   }
@@ -74,12 +75,12 @@ final class DamagedSegmentsTest extends LogScene {
       for (boolean before : new boolean[] {true, false}) {
         SegmentDamage.spoilBlocks(logFolder(), slot, before, !before);
         assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
-        Disks.delete(path);
+        DurableFiles.delete(path);
         path = Disks.copy(sound);
       }
-      Disks.delete(sound);
+      DurableFiles.delete(sound);
       log.truncateFrom(1);
-      Disks.delete(path);
+      DurableFiles.delete(path);
       path = Disks.fresh();
     }
   }
@@ -149,24 +150,24 @@ final class DamagedSegmentsTest extends LogScene {
       }
       left = Disks.copy(path);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     Files.write(path.resolve("marker"), old);
     assertThat(segments().size()).isGreaterThan(2);
     Path sound = Disks.copy(path);
     assertThat(reopen()).isEqualTo(new Found(301, true, null));
     for (long slot : new long[] {1, 2, 60, 299, 300}) {
-      Disks.delete(path);
+      DurableFiles.delete(path);
       path = Disks.copy(sound);
       SegmentDamage.flipFrame(logFolder(), Long.MAX_VALUE, slot, 130);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
     }
     // Of the last one nobody knows that it was ever acknowledged.
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = Disks.copy(sound);
     SegmentDamage.flipFrame(logFolder(), Long.MAX_VALUE, 301, 130);
     assertThat(reopen()).isEqualTo(new Found(300, true, null));
-    Disks.delete(sound);
+    DurableFiles.delete(sound);
   }
 
   @Test
@@ -176,7 +177,7 @@ final class DamagedSegmentsTest extends LogScene {
     List<Path> all = segments();
     assertThat(all.size()).isGreaterThan(3);
     for (int i = 0; i < all.size(); i++) {
-      Disks.delete(path);
+      DurableFiles.delete(path);
       path = Disks.copy(sound);
       Files.delete(segments().get(i));
       if (i < all.size() - 1) {
@@ -190,7 +191,7 @@ final class DamagedSegmentsTest extends LogScene {
         assertThat(found.entries()).isBetween(100, 299);
       }
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = sound;
   }
 
@@ -208,14 +209,14 @@ final class DamagedSegmentsTest extends LogScene {
       appendMany(storage, 20, 800);
       left = Disks.copy(path);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     List<Path> kept = segments();
     List<Path> before = Disks.files(old.resolve("log"), ".segment");
     assertThat(before.size()).isGreaterThan(kept.size());
     Files.copy(before.getFirst(), logFolder().resolve(before.getFirst().getFileName()));
     assertThat(reopen()).isEqualTo(new Found(70, true, null));
-    Disks.delete(old);
+    DurableFiles.delete(old);
   }
 
   private void appendMany(DiskStorage storage, int count, int payloadBytes) {
@@ -267,7 +268,7 @@ final class DamagedSegmentsTest extends LogScene {
     Random random = new Random(3);
     for (int i = 0; i < 25; i++) {
       int cut = i < 8 ? end - 1 - i : first + random.nextInt(end - first);
-      Disks.delete(path);
+      DurableFiles.delete(path);
       path = Disks.copy(before);
       byte[] torn = Arrays.copyOf(Arrays.copyOf(whole, cut), whole.length);
       if (Arrays.equals(torn, whole)) {
@@ -277,7 +278,7 @@ final class DamagedSegmentsTest extends LogScene {
       Found found = reopen();
       assertThat(found).usingRecursiveComparison().isEqualTo(found(6, true, 1));
     }
-    Disks.delete(before);
+    DurableFiles.delete(before);
   }
 
   /** What a torn group left is not there when a shorter one is written in its place. */
@@ -397,7 +398,7 @@ final class DamagedSegmentsTest extends LogScene {
     int refused = 0;
     int faulty = 0;
     for (int seed = 0; seed < times; seed++) {
-      Disks.delete(path);
+      DurableFiles.delete(path);
       path = Disks.copy(left);
       damage(new Random(seed));
       try (DiskStorage storage = open()) {
@@ -420,7 +421,7 @@ final class DamagedSegmentsTest extends LogScene {
     }
     assertThat(faulty).isPositive();
     assertThat(refused).isLessThan(times / 2);
-    Disks.delete(left);
+    DurableFiles.delete(left);
   }
 
   /** A few single bits, or a run of bytes like a bad sector. */

@@ -2,6 +2,8 @@
 
 package io.quorate.disk;
 
+import static io.quorate.disk.files.DurableFiles.delete;
+
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.DurableState;
@@ -23,13 +25,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Real directories under the contract suites, and the means to damage them. */
@@ -53,14 +53,6 @@ final class Disks {
 
   static DiskStorage open(Path path, LogKind kind) {
     return DiskStorage.open(path, GROUP, NODE, SMALL.withKind(kind));
-  }
-
-  static void delete(Path path) throws IOException {
-    try (Stream<Path> files = Files.walk(path)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
   }
 
   /**

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
+import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ abstract class LogScene {
 
   @AfterEach
   void removeDirectory() throws IOException {
-    Disks.delete(path);
+    DurableFiles.delete(path);
   }
 
   /** Each group one entry and a hard state that tells the group; killed, not closed. */
@@ -45,7 +46,7 @@ abstract class LogScene {
       }
       left = Disks.copy(path);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
   }
 

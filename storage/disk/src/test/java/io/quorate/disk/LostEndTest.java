@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Memory;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.DurableFiles;
 import io.quorate.disk.segments.SegmentDamage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -124,7 +125,7 @@ class LostEndTest extends LogScene {
     Path whole = Disks.copy(path);
     loseLastGroup();
     assertThat(memory()).isEqualTo(Memory.END_LOST);
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = whole;
     loseLastGroup();
     Files.delete(path.resolve("marker"));
@@ -151,7 +152,7 @@ class LostEndTest extends LogScene {
       assertThat(storage.log().meter().syncs()).as("a note needs no sync").isEqualTo(syncs);
       left = Disks.copy(path);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     assertThat(committed()).isEqualTo(4);
     append(6, 6);
@@ -178,7 +179,7 @@ class LostEndTest extends LogScene {
       Path original = path;
       path = copy;
       assertThat(reopen().certain()).isTrue();
-      Disks.delete(copy);
+      DurableFiles.delete(copy);
       path = original;
       Files.write(path.resolve("marker"), marker);
     }
@@ -190,7 +191,7 @@ class LostEndTest extends LogScene {
   @Test
   void aLogThatIsGoneIsNotANewLog() throws IOException {
     writeGroupsAndDie(5, 200);
-    Disks.delete(path.resolve("log"));
+    DurableFiles.delete(path.resolve("log"));
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is gone")
@@ -202,11 +203,11 @@ class LostEndTest extends LogScene {
     writeGroupsAndDie(5, 200);
     Path other = Disks.fresh();
     Disks.open(other, kind()).close();
-    Disks.delete(other.resolve("log"));
+    DurableFiles.delete(other.resolve("log"));
     Files.move(path.resolve("log"), other.resolve("log"));
     Files.move(
         path.resolve("marker"), other.resolve("marker"), StandardCopyOption.REPLACE_EXISTING);
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = other;
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
@@ -224,7 +225,7 @@ class LostEndTest extends LogScene {
       storage.log().write(List.of(log.write(hardState(2), 8, null, List.of())));
       left = Disks.copy(path);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     loseLastGroup();
     assertThat(reopen()).usingRecursiveComparison().isEqualTo(new Found(7, true, hardState(2)));
@@ -242,7 +243,7 @@ class LostEndTest extends LogScene {
       storage.log().write(List.of(log.write(hardState(2), 8, null, log.random(2, 2, 200))));
       left = Disks.copy(path);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     loseLastGroup();
     Found found = reopen();

@@ -13,6 +13,7 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -81,7 +82,7 @@ final class DamagedLogTest extends LogScene {
       left = Disks.copy(path);
       Files.write(left.resolve("marker"), old);
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     Path sound = Disks.copy(path);
     assertThat(reopen()).isEqualTo(new Found(301, true, null));
@@ -94,7 +95,7 @@ final class DamagedLogTest extends LogScene {
           .hasMessageContaining(path.toString())
           .hasMessageContaining("is damaged behind change")
           .hasMessageContaining("leave this replica stopped");
-      Disks.delete(path);
+      DurableFiles.delete(path);
     }
     path = sound;
   }
@@ -289,24 +290,24 @@ final class DamagedLogTest extends LogScene {
         left = Disks.copy(path);
       } while (!endsAmongRemains(left) && discard(left));
     }
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = left;
     Path sound = Disks.copy(path);
     assertThat(reopen()).isEqualTo(new Found((int) log.lastSlot(), true, null));
 
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = Disks.copy(sound);
     damage(log.lastSlot() - 1);
     assertThat(reopen()).isEqualTo(new Found((int) log.lastSlot() - 2, false, null));
 
-    Disks.delete(path);
+    DurableFiles.delete(path);
     path = Disks.copy(sound);
     damage(log.lastSlot() - 1);
     Files.write(path.resolve("marker"), old);
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is damaged behind change");
-    Disks.delete(sound);
+    DurableFiles.delete(sound);
   }
 
   private void damage(long slot) throws IOException {
@@ -322,7 +323,7 @@ final class DamagedLogTest extends LogScene {
   }
 
   private static boolean discard(Path copy) throws IOException {
-    Disks.delete(copy);
+    DurableFiles.delete(copy);
     return true;
   }
 

@@ -9,6 +9,7 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,8 +94,8 @@ final class RocksFilesTest {
       assertThat(state.tail()).hasSize(10);
       assertThat(state.headCertain()).isTrue();
     }
-    Disks.delete(left);
-    Disks.delete(lost);
+    DurableFiles.delete(left);
+    DurableFiles.delete(lost);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.contract.LogDisk;
 import io.quorate.sim.contract.LogStoreContract;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class RocksLogTest {
       assertThatThrownBy(() -> Disks.open(other, LogKind.SEGMENTS))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining("was made with disk.log = rocksdb");
-      Disks.delete(other);
+      DurableFiles.delete(other);
     }
 
     @Test
@@ -113,12 +114,12 @@ final class RocksLogTest {
         Disks.open(there, kind).close();
         DiskStorage.open(there, Disks.GROUP, Disks.NODE, Disks.SMALL).close();
         assertThat(LogFolder.kindOf(there.resolve("log"))).isEqualTo(kind);
-        Disks.delete(there);
+        DurableFiles.delete(there);
       }
       Path fresh = Disks.fresh();
       DiskStorage.open(fresh, Disks.GROUP, Disks.NODE, Disks.SMALL).close();
       assertThat(LogFolder.kindOf(fresh.resolve("log"))).isEqualTo(LogKind.SEGMENTS);
-      Disks.delete(fresh);
+      DurableFiles.delete(fresh);
     }
   }
 }

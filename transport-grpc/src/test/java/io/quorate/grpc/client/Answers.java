@@ -4,7 +4,7 @@ package io.quorate.grpc.client;
 
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.grpc.Await;
+import io.quorate.sim.contract.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

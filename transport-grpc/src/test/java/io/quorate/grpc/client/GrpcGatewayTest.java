@@ -16,20 +16,20 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.EchoDoor;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.FakeServer;
-import io.quorate.grpc.FreePorts;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.proto.ServerHello;
 import io.quorate.grpc.server.CannotListen;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -154,7 +154,7 @@ final class GrpcGatewayTest {
         };
     byte[] payload = {1};
     try (ServerSocket silent =
-            new ServerSocket(FreePorts.next(), 1, InetAddress.getByName("127.0.0.1"));
+            new ServerSocket(FreePorts.one(), 1, InetAddress.getByName("127.0.0.1"));
         GrpcGateway gateway =
             GrpcGateway.connect(
                 limits(10, 1 << 20, Duration.ofSeconds(1)),
@@ -590,7 +590,7 @@ final class GrpcGatewayTest {
 
   @Test
   void nobodyListens() throws IOException {
-    int port = FreePorts.next();
+    int port = FreePorts.one();
     assertProblem(QUICK, new Endpoint("127.0.0.1", port), Kind.UNREACHABLE, "nobody listens");
   }
 
@@ -658,8 +658,8 @@ final class GrpcGatewayTest {
 
   @Test // a connection can be refused before its attempt is wholly set up
   void refusedConnectionsLeaveNoChannelOpen() throws IOException {
-    Endpoint nobody = new Endpoint("127.0.0.1", unusedPort());
-    Endpoint forgotten = new Endpoint("127.0.0.1", unusedPort());
+    Endpoint nobody = new Endpoint("127.0.0.1", FreePorts.one());
+    Endpoint forgotten = new Endpoint("127.0.0.1", FreePorts.one());
     try (Orphans orphans = new Orphans()) {
       List<GrpcGateway> gateways = new ArrayList<>();
       Set<Object> attempts = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -684,12 +684,6 @@ final class GrpcGatewayTest {
             return orphans.mention(forgotten);
           });
       assertThat(orphans.mention(nobody)).isFalse();
-    }
-  }
-
-  private static int unusedPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return socket.getLocalPort();
     }
   }
 

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.EchoDoor;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.sim.contract.Await;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 

@@ -12,7 +12,6 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoDoor;
-import io.quorate.grpc.FreePorts;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.ConfigurationException;
@@ -20,6 +19,7 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StoragePlugin;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class ClientAloneTest {
   void readsTheFileOfItsGroupAndIsAnswered(String settings) throws IOException {
     assertThat(ServiceLoader.load(BackendPlugin.class)).isEmpty();
     assertThat(ServiceLoader.load(StoragePlugin.class)).isEmpty();
-    Endpoint address = new Endpoint("127.0.0.1", FreePorts.next());
+    Endpoint address = new Endpoint("127.0.0.1", FreePorts.one());
     GroupConfig group = read("group = orders, members.n1 = \"" + address + "\"\n" + settings);
 
     Network network = Guice.createInjector(group.transport()).getInstance(Network.class);

@@ -11,9 +11,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.EchoDoor;
-import io.quorate.grpc.FreePorts;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
@@ -24,6 +22,8 @@ import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.Network.ReplicaEnd;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.TransportPlugin;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.FutureReply;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,8 +78,8 @@ final class GrpcNetworkTest {
   }
 
   private void twoMembers() throws IOException {
-    members.put(N1, new Endpoint("127.0.0.1", FreePorts.next()));
-    members.put(N2, new Endpoint("127.0.0.1", FreePorts.next()));
+    members.put(N1, new Endpoint("127.0.0.1", FreePorts.one()));
+    members.put(N2, new Endpoint("127.0.0.1", FreePorts.one()));
   }
 
   @Test

@@ -8,9 +8,9 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.FreePorts;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.TransportContract;
 import io.quorate.sim.contract.TransportNetwork;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class GrpcTransportContractTest extends TransportContract {
 
     Loopback() throws IOException {
       for (NodeId node : List.of(A, B, C)) {
-        members.put(node, new Endpoint("127.0.0.1", FreePorts.next()));
+        members.put(node, new Endpoint("127.0.0.1", FreePorts.one()));
       }
     }
 

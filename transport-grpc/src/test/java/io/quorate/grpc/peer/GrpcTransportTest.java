@@ -8,10 +8,10 @@ import static io.quorate.grpc.peer.Replicas.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.FreePorts;
 import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
@@ -154,7 +154,7 @@ final class GrpcTransportTest {
     try (Replicas group = new Replicas(A, B)) {
       PeerConfig outdated = group.config(A);
       SortedMap<NodeId, Endpoint> members = new TreeMap<>(outdated.members());
-      members.put(B, new Endpoint("127.0.0.1", FreePorts.next()));
+      members.put(B, new Endpoint("127.0.0.1", FreePorts.one()));
       End a =
           group.end(
               new PeerConfig(

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.EchoDoor;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.HostNames;
@@ -18,6 +17,7 @@ import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.peer.Replicas.End;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.sim.contract.Await;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.TreeMap;

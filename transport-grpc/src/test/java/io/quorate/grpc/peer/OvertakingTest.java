@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.grpc.Await;
 import io.quorate.grpc.Certificates;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.EchoDoor;
@@ -18,6 +17,7 @@ import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.ConnectionFailed;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReply;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

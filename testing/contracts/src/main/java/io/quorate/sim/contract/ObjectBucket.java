@@ -4,7 +4,7 @@ package io.quorate.sim.contract;
 
 import io.quorate.core.port.ObjectStore;
 import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** What is under an {@link ObjectStore}: an empty place for objects that several stores share. */
@@ -34,14 +34,7 @@ public interface ObjectBucket extends AutoCloseable {
    * @return false if it did not within the patience of the adapter
    */
   default boolean await(BooleanSupplier condition) {
-    long deadlineNanos = System.nanoTime() + 30_000_000_000L;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadlineNanos > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(200_000);
-    }
-    return true;
+    return Await.poll(Duration.ofSeconds(30), 200_000, condition);
   }
 
   /** Removes the objects. */

@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** Places for the replicas {@code a}, {@code b} and {@code c} of one group. */
@@ -29,14 +29,7 @@ public interface TransportNetwork extends AutoCloseable {
    * @return false if it did not within the patience of the adapter
    */
   default boolean await(BooleanSupplier condition) {
-    long deadlineNanos = System.nanoTime() + 20_000_000_000L;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadlineNanos > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
-    return true;
+    return Await.poll(Duration.ofSeconds(20), 1_000_000, condition);
   }
 
   /** Frees the places. */

@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: What every adapter of a port owes, as JUnit suites: a test class of an adapter implements
- * the suite's interface and its one factory method. The fakes here prove the suites and serve other
- * tests.
+ * SPI: JUnit suites for backends, stores and transports, and shared test helpers. A test class
+ * extends or implements a suite and supplies the object under test.
  *
  * <p>Starting points: {@link io.quorate.sim.contract.LogStoreContract}, {@link
  * io.quorate.sim.contract.SnapshotStoreContract}, {@link

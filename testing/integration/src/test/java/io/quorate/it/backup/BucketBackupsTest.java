@@ -3,6 +3,7 @@
 package io.quorate.it.backup;
 
 import static io.quorate.it.backup.Diary.bytes;
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +24,6 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class BucketBackupsTest {
   private static final String MONDAY = "s3://backups/of/orders/monday";
-  private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
   @TempDir private Path folder;
 
@@ -88,11 +87,5 @@ class BucketBackupsTest {
   private static List<String> keys(ObjectStore store, String prefix) {
     return ((ObjectResult.Listed) call(store, new ObjectRequest.List(prefix, null)))
         .items().stream().map(ObjectResult.Item::key).toList();
-  }
-
-  private static ObjectResult call(ObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
-    store.submit(request, TIMEOUT_NANOS, answer::complete);
-    return answer.join();
   }
 }

@@ -4,7 +4,6 @@ package io.quorate.it.backup;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.it.process.FreePorts;
 import io.quorate.node.Backups;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
@@ -13,6 +12,7 @@ import io.quorate.node.QuorateNode;
 import io.quorate.node.RestorePlan;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,14 +5,12 @@ package io.quorate.it.contract;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
-import io.quorate.it.process.FreePorts;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.LogGroup;
 import io.quorate.sim.contract.TallyMachine;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,22 +33,19 @@ final class NodeGroup implements LogGroup {
    * @param folder empty, for the data of all nodes
    */
   NodeGroup(String backend, Path folder) {
-    try {
-      List<Integer> ports = FreePorts.some(3);
-      StringBuilder members = new StringBuilder();
-      for (int i = 0; i < 3; i++) {
-        members.append("n%d = \"127.0.0.1:%d\"\n".formatted(i + 1, ports.get(i)));
-      }
-      String hocon =
-          "quorate { group = contract, data-dir = \"%s\"\n members {\n%s}\n%s\n}"
-              .formatted(folder, members, backend);
-      for (int i = 1; i <= 3; i++) {
-        NodeId id = NodeId.of("n" + i);
-        configs.put(id, QuorateConfig.parse(hocon, id));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    List<Integer> ports = FreePorts.some(3);
+    StringBuilder members = new StringBuilder();
+    for (int i = 0; i < 3; i++) {
+      members.append("n%d = \"127.0.0.1:%d\"\n".formatted(i + 1, ports.get(i)));
     }
+    String hocon =
+        "quorate { group = contract, data-dir = \"%s\"\n members {\n%s}\n%s\n}"
+            .formatted(folder, members, backend);
+    for (int i = 1; i <= 3; i++) {
+      NodeId id = NodeId.of("n" + i);
+      configs.put(id, QuorateConfig.parse(hocon, id));
+    }
+
     configs.forEach((id, config) -> nodes.put(id, QuorateNode.start(config, new TallyMachine())));
   }
 

@@ -10,23 +10,20 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicaSummary;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
-import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.it.process.Await;
-import io.quorate.it.process.FreePorts;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupAdmin;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,13 +46,8 @@ class UserTypesTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /** Answers when the test says so. */
-  private static final class Slow implements StateMachine {
+  private static final class Slow extends EchoMachine {
     private volatile CountDownLatch answers = new CountDownLatch(0);
-
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      return command;
-    }
 
     @Override
     public byte[] query(byte[] query) {
@@ -66,14 +58,6 @@ class UserTypesTest {
       }
       return query;
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 
   private final Executor marked = task -> Thread.ofVirtual().name("marked").start(task);

@@ -6,14 +6,12 @@ import io.quorate.api.NodeId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
-import io.quorate.it.process.Await;
 import io.quorate.it.process.Command;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoMachine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -54,19 +52,11 @@ final class DeadLetters implements AutoCloseable {
     node.close();
   }
 
-  private static final class Payments implements StateMachine {
+  private static final class Payments extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       context.emit(Effect.of("payments", command));
       return command;
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 }

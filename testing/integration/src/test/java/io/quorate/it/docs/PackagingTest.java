@@ -5,7 +5,7 @@ package io.quorate.it.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
-import io.quorate.it.process.FreePorts;
+import io.quorate.sim.contract.FreePorts;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

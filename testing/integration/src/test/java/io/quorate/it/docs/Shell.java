@@ -4,8 +4,8 @@ package io.quorate.it.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.it.process.Await;
-import io.quorate.it.process.FreePorts;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,12 +96,8 @@ final class Shell implements AutoCloseable {
   }
 
   private static int freePort() {
-    try {
-      int port = FreePorts.one();
-      return PORTS_USED.add(port) ? port : freePort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    int port = FreePorts.one();
+    return PORTS_USED.add(port) ? port : freePort();
   }
 
   @Override

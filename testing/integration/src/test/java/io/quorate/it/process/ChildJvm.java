@@ -2,6 +2,7 @@
 
 package io.quorate.it.process;
 
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -140,7 +141,7 @@ final class ChildJvm implements AutoCloseable {
   /** Waits for the end of the process; returns its exit code. */
   int awaitExit() {
     try {
-      if (!process.waitFor(Await.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!process.waitFor(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new AssertionError(name + " does not end" + output());
       }
     } catch (InterruptedException e) {

@@ -5,6 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.disk.LogKind;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

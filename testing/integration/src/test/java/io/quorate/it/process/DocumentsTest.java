@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Main;
 import io.quorate.it.docs.DocumentedCommand;
 import io.quorate.it.docs.Documents;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@
 
 package io.quorate.it.process;
 
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.disk.LogKind;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -8,6 +8,8 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;

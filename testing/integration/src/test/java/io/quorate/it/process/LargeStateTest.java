@@ -15,6 +15,8 @@ import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.rocksdb.RocksState;
 import io.quorate.rocksdb.RocksStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

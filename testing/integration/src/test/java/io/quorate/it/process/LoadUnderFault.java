@@ -5,6 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,7 @@ import io.quorate.it.process.ChildJvm.Machine;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

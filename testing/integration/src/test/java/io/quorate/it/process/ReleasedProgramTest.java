@@ -5,6 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.released.Released;
+import io.quorate.sim.contract.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

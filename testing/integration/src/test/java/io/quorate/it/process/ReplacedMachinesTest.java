@@ -5,6 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class ReplacedMachinesTest {
                 replaceDead(group, "n3", "n6");
               });
 
-      client.findMembers(Await.PATIENCE);
+      client.findMembers(Await.TIMEOUT);
       group.awaitCaughtUp(client);
       try (QuorateClient another = group.connectOnly("n6")) {
         Contents.assertLoadedOnce(another, "key-", KEYS);

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +74,7 @@ class ReplacedS3ReplicasTest {
     String unused = start(config, 1).awaitReady();
     ClientSettings patient =
         ClientSettings.DEFAULT
-            .withTimeout(Await.PATIENCE)
+            .withTimeout(Await.TIMEOUT)
             .withAttemptTimeout(Duration.ofSeconds(1))
             .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
     try (QuorateClient client = QuorateClient.connect(List.of(address(1)), patient)) {

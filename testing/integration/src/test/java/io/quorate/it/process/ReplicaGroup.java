@@ -8,6 +8,8 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ final class ReplicaGroup implements AutoCloseable {
 
   private static final ClientSettings PATIENT =
       ClientSettings.DEFAULT
-          .withTimeout(Await.PATIENCE)
+          .withTimeout(Await.TIMEOUT)
           .withAttemptTimeout(Duration.ofSeconds(1))
           .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,7 +125,7 @@ class RollingUpgradeTest {
             replace(group, client, "n3", ProductClasses.classPath());
             ReplacedMachinesTest.replaceDead(group, "n1", "n4");
           });
-      client.findMembers(Await.PATIENCE);
+      client.findMembers(Await.TIMEOUT);
       group.awaitCaughtUp(client);
       Contents.assertLoadedOnce(client, "up-", KEYS);
     }

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import io.quorate.api.ReplicatedLog;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

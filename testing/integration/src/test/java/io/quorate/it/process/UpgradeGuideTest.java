@@ -16,6 +16,8 @@ import io.quorate.it.process.AccountsV2.Close;
 import io.quorate.it.process.AccountsV2.Pay;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

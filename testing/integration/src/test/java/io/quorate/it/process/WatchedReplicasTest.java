@@ -9,6 +9,7 @@ import io.quorate.api.watch.Watch;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Change;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +84,7 @@ class WatchedReplicasTest {
 
   private void take(Watch watch) throws InterruptedException {
     while (seen.size() < written.size()) {
-      Event event = watch.next(Await.PATIENCE);
+      Event event = watch.next(Await.TIMEOUT);
       assertThat(event).as("the event after %s", seen).isNotNull();
       seen.add(Change.of(event).key());
     }

@@ -3,10 +3,9 @@
 package io.quorate.it.store;
 
 import io.quorate.s3.aws.BucketAccess;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +39,7 @@ public final class CephGateway implements AutoCloseable {
    * @throws IOException with what the script said if it cannot be had
    */
   public static CephGateway start(Path folder) throws IOException {
-    CephGateway gateway = new CephGateway(folder, freePort(), freePort());
+    CephGateway gateway = new CephGateway(folder, FreePorts.one(), FreePorts.one());
     try {
       gateway.run("start", folder.toString(), Integer.toString(gateway.port));
     } catch (IOException e) {
@@ -48,12 +47,6 @@ public final class CephGateway implements AutoCloseable {
       throw e;
     }
     return gateway;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Where it listens. */

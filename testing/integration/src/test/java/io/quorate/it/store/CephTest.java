@@ -2,6 +2,7 @@
 
 package io.quorate.it.store;
 
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.port.ObjectStore;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class CephTest extends ObjectStoreContract {
   private static final AtomicInteger BUCKETS = new AtomicInteger();
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   @TempDir private static Path folder;
   private static CephGateway gateway;
@@ -128,11 +127,5 @@ final class CephTest extends ObjectStoreContract {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }
-  }
-
-  private static ObjectResult call(AwsObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, TIMEOUT_NANOS, result::complete);
-    return result.join();
   }
 }

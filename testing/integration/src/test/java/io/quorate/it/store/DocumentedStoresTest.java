@@ -7,16 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.it.process.Await;
 import io.quorate.it.process.Command;
 import io.quorate.it.process.Contents;
-import io.quorate.it.process.FreePorts;
 import io.quorate.it.store.DocumentedStore.Manner;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

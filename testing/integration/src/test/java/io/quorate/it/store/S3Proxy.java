@@ -3,9 +3,8 @@
 package io.quorate.it.store;
 
 import io.quorate.s3.aws.BucketAccess;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,7 +47,7 @@ final class S3Proxy implements AutoCloseable {
         Files.writeString(
             folder.resolve("logback.xml"), "<configuration><root level=\"OFF\"/></configuration>");
     Path objects = Files.createDirectories(folder.resolve("objects"));
-    URI endpoint = URI.create("http://127.0.0.1:" + freePort());
+    URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
     Path properties =
         Files.write(
             folder.resolve("s3proxy.properties"),
@@ -80,12 +79,6 @@ final class S3Proxy implements AutoCloseable {
       throw e;
     }
     return proxy;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private void awaitBucket(Path log) throws IOException {

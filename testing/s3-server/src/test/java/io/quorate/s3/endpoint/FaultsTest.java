@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -24,12 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class FaultsTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  private static ObjectResult call(AwsObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, TIMEOUT_NANOS, result::complete);
-    return result.join();
-  }
 
   /** Creates while a fault strikes every request, then looks at what is there without faults. */
   private static List<ObjectResult> createAndLook(String faults, int count, List<Boolean> there)

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,8 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,12 +106,6 @@ final class ObjectsTest {
       assertThat(call(store, new ObjectRequest.Put(key, text.getBytes(StandardCharsets.US_ASCII))))
           .isInstanceOf(ObjectResult.Stored.class);
     }
-  }
-
-  private static ObjectResult call(ObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, TimeUnit.SECONDS.toNanos(30), result::complete);
-    return result.join();
   }
 
   @Test

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -48,12 +48,6 @@ final class S3EndpointTest {
       S3Endpoint endpoint, String method, String path, String body, String... headers)
       throws IOException {
     return PlainClient.of(endpoint).send(method, path, body, headers);
-  }
-
-  private static ObjectResult call(AwsObjectStore store, ObjectRequest request) {
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, TIMEOUT_NANOS, result::complete);
-    return result.join();
   }
 
   private static void await(BooleanSupplier condition) {

@@ -1,0 +1,66 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Waits in real time for other threads and processes, and fails the test after a timeout. */
+public final class Await {
+  /** Long enough for a busy machine, so that only a failing test reaches it. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  private Await() {}
+
+  /** Polls a cheap condition at short intervals. */
+  public static void until(String what, BooleanSupplier condition) {
+    assertThat(poll(TIMEOUT, 200_000, condition)).as("timed out waiting until %s", what).isTrue();
+  }
+
+  /** Polls a condition that may be expensive, such as a call to another process. */
+  public static void until(BooleanSupplier condition, Supplier<String> failure) {
+    until(TIMEOUT, condition, failure);
+  }
+
+  /** Polls a condition that may be expensive, with a custom timeout. */
+  public static void until(Duration timeout, BooleanSupplier condition, Supplier<String> failure) {
+    assertThat(poll(timeout, 20_000_000, condition)).withFailMessage(failure).isTrue();
+  }
+
+  /** Returns false after the timeout or an interrupt. */
+  static boolean poll(Duration timeout, long intervalNanos, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(intervalNanos);
+    }
+    return true;
+  }
+
+  /** Returns the value of a future that must succeed. */
+  public static <T> T value(CompletableFuture<T> future) {
+    return assertThat(future).succeedsWithin(TIMEOUT).actual();
+  }
+
+  /** Returns the exception of a future that must fail. */
+  public static Throwable failure(CompletableFuture<?> future) {
+    return assertThat(future).failsWithin(TIMEOUT).withThrowableThat().havingCause().actual();
+  }
+
+  /** Sends one request to a store and returns its result. */
+  public static ObjectResult call(ObjectStore store, ObjectRequest request) {
+    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
+    store.submit(request, ObjectCalls.TIMEOUT_NANOS, result::complete);
+    return result.join();
+  }
+}

@@ -1,0 +1,43 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/**
+ * Finds unused loopback ports. They are below the ephemeral range, so that no outgoing connection
+ * takes the port of a replica that has not started yet or is restarting.
+ */
+public final class FreePorts {
+  private FreePorts() {}
+
+  /** Returns a port that is free at this moment. */
+  public static int one() {
+    for (int attempt = 1; ; attempt++) {
+      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
+      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      } catch (IOException e) {
+        if (attempt == 100) {
+          throw new UncheckedIOException("no free port", e);
+        }
+      }
+    }
+  }
+
+  /** Returns distinct free ports in ascending order. */
+  public static List<Integer> some(int count) {
+    return Stream.generate(FreePorts::one).distinct().limit(count).sorted().toList();
+  }
+
+  /** Returns a free address as {@code host:port}. */
+  public static String address() {
+    return "127.0.0.1:" + one();
+  }
+}
