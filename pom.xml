@@ -140,8 +140,9 @@
          StringSplitter: String.split is fine where its limits are known.
          OperatorPrecedence: shifts and masks in codecs read better without more parentheses.
          EnumOrdinal: array indexes by ordinal, never stored; stored numbers are fields of their own.
+         InvalidBlockTag: it rejects the standard tag @hidden on types.
          NonApiType: TreeMap and ArrayDeque in private signatures say that order matters. -->
-    <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:NonApiType:OFF ${errorprone.off.module}</errorprone.off>
+    <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidBlockTag:OFF -Xep:NonApiType:OFF ${errorprone.off.module}</errorprone.off>
     <errorprone.off.module>-Xep:StringSplitter:OFF</errorprone.off.module>
     <!-- In tests only: futures are often left alone because the test looks at the other side. -->
     <errorprone.off.tests>-Xep:FutureReturnValueIgnored:OFF -Xep:IntLongMath:OFF -Xep:AddressSelection:OFF</errorprone.off.tests>
@@ -828,6 +829,31 @@
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- A module without API or SPI needs a Javadoc jar too. This page is its only content. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-page</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${root.dir}/docs</directory>
+                      <includes>
+                        <include>packaging.md</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
               </execution>
             </executions>
           </plugin>

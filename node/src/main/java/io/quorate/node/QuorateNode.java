@@ -450,12 +450,8 @@ public final class QuorateNode implements AutoCloseable {
    * As {@link #log()}, for one user, with its own timeouts and callbacks. It is closed by itself or
    * with this node.
    */
-  public synchronized ReplicatedLog newClient(ClientSettings settings) {
-    Running present = running();
-    present.clients().removeIf(LogClient::isClosed);
-    LogClient client = client(present.replica(), present.host(), settings.options());
-    present.clients().add(client);
-    return client;
+  public ReplicatedLog newClient(ClientSettings settings) {
+    return newClient(settings.options());
   }
 
   /**
@@ -464,8 +460,12 @@ public final class QuorateNode implements AutoCloseable {
    * @deprecated Use {@link #newClient(ClientSettings)}.
    */
   @Deprecated
-  public ReplicatedLog newClient(ClientOptions options) {
-    return newClient(new ClientSettings(options));
+  public synchronized ReplicatedLog newClient(ClientOptions options) {
+    Running present = running();
+    present.clients().removeIf(LogClient::isClosed);
+    LogClient client = client(present.replica(), present.host(), options);
+    present.clients().add(client);
+    return client;
   }
 
   /**

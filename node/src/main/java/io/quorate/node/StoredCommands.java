@@ -5,6 +5,7 @@ package io.quorate.node;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
+import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
