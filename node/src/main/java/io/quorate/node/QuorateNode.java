@@ -32,6 +32,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.replica.ReplicaStorage;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerCodec;
 import io.quorate.node.config.ConfigurationException;
@@ -363,9 +364,7 @@ public final class QuorateNode implements AutoCloseable {
         seat,
         backend,
         DeterminismAudit.ifAskedFor(app.stateMachine()),
-        opened.log(),
-        opened.snapshots(),
-        store,
+        new ReplicaStorage(opened.log(), opened.snapshots(), store, members, opened.results()),
         end.transport(),
         clock,
         host,
@@ -373,11 +372,9 @@ public final class QuorateNode implements AutoCloseable {
         SessionLimits.DEFAULT,
         metrics,
         observer,
-        members,
         app.effects(),
         app.tracer(),
-        config.stateMachine(),
-        opened.results());
+        config.stateMachine());
   }
 
   private RuntimeLimits limits() {

@@ -163,10 +163,7 @@ final class RaftMutants {
   /** A local read is served before what the client has already seen is applied. */
   static SourceMutant localBeforeIndex() {
     return SourceMutant.named("serve a local read before its index")
-        .replace(
-            DOOR,
-            "apply.offerLocalRead(call, local.minIndex());",
-            "apply.offerLocalRead(call, 0);");
+        .replace(DOOR, "local.minIndex()", "0");
   }
 
   /** A snapshot brings no sessions. */

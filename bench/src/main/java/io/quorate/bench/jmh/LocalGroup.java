@@ -4,23 +4,25 @@ package io.quorate.bench.jmh;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.log.Entry;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Trace;
+import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.Observer;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.replica.ReplicaStorage;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerCodec;
 import io.quorate.sim.memory.MemoryLogStore;
@@ -56,23 +58,30 @@ final class LocalGroup implements RunningGroup {
     for (NodeId self : Backends.MEMBERS) {
       ConsensusMetrics counts = new ConsensusMetrics();
       metrics.add(counts);
+      Seat seat = Backends.seat(self);
       replicas.put(
           self,
           Replica.start(
               new Replica.Parts(
-                  Backends.seat(self),
+                  seat,
                   backend,
                   new CountingMachine(),
-                  new MemoryLogStore.Disk().open(),
-                  new MemorySnapshotStore.Disk().open(),
-                  backend.needs().objects() ? bucket.open() : ObjectStore.NONE,
+                  new ReplicaStorage(
+                      new MemoryLogStore.Disk().open(),
+                      new MemorySnapshotStore.Disk().open(),
+                      backend.needs().objects() ? bucket.open() : ObjectStore.NONE,
+                      Membership.unknown(self, seat.random().nextLong()),
+                      null),
                   network.of(self),
                   clock,
                   host,
                   limits(backend.needs()),
                   SessionLimits.DEFAULT,
                   counts,
-                  new Unobserved())));
+                  new Observer() {},
+                  EffectHost.NONE,
+                  null,
+                  ApplyOptions.DEFAULT)));
     }
     client =
         LogClient.start(
@@ -160,22 +169,5 @@ final class LocalGroup implements RunningGroup {
 
     @Override
     public void close() {}
-  }
-
-  private static final class Unobserved implements Observer {
-    @Override
-    public void onRole(RoleChange change) {}
-
-    @Override
-    public void onCommit(long slot) {}
-
-    @Override
-    public void onApplied(Entry entry) {}
-
-    @Override
-    public void onTrace(Trace trace) {}
-
-    @Override
-    public void onHalt(String reason) {}
   }
 }

@@ -61,11 +61,6 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
         new byte[0]);
   }
 
-  /** What {@link SnapshotStore#save} writes: this. */
-  public SnapshotStore.Content content() {
-    return this;
-  }
-
   /**
    * Writes the whole snapshot; once.
    *

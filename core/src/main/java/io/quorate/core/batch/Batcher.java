@@ -5,6 +5,7 @@ package io.quorate.core.batch;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * caller to the slab ({@code SlabBenchmark.append} with {@code -prof gc} shows it).
  */
 public final class Batcher {
+  private final Admission admission;
   private final int batchBytesMax;
   private final int batchCommandsMax;
   private final LongSupplier monotonicNanos;
@@ -31,9 +33,9 @@ public final class Batcher {
   private int expectedBytes = 4096;
   private int expectedCommands = 16;
 
-  /** Of batches whose age is of no interest. */
+  /** Creates a batcher without an admission limit or a clock. */
   public Batcher(int batchBytesMax, int batchCommandsMax) {
-    this(batchBytesMax, batchCommandsMax, () -> 0);
+    this(new Admission(Long.MAX_VALUE), batchBytesMax, batchCommandsMax, () -> 0);
   }
 
   /**
@@ -41,10 +43,31 @@ public final class Batcher {
    *
    * @param monotonicNanos read once for each batch
    */
-  public Batcher(int batchBytesMax, int batchCommandsMax, LongSupplier monotonicNanos) {
+  public Batcher(
+      Admission admission, int batchBytesMax, int batchCommandsMax, LongSupplier monotonicNanos) {
+    this.admission = admission;
     this.monotonicNanos = monotonicNanos;
     this.batchBytesMax = batchBytesMax;
     this.batchCommandsMax = batchCommandsMax;
+  }
+
+  public Admission admission() {
+    return admission;
+  }
+
+  /** Admits and adds an internal command. Returns false if too many bytes are in flight. */
+  public boolean tryAppend(CommandKind kind, byte[] payload, @Nullable ReplySink sink) {
+    boolean fits = admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length);
+    if (fits) {
+      append(kind, 0, 0, 0, payload, 0, payload.length, sink, 0);
+    }
+    return fits;
+  }
+
+  /** Refuses all commands of a batch that was cut, and releases their bytes. */
+  public void refuse(Batch batch, Refusal why) {
+    batch.refuseAll(why);
+    admission.release(batch.sizeBytes());
   }
 
   /** Adds one admitted command. */
@@ -76,14 +99,18 @@ public final class Batcher {
     commands++;
   }
 
-  /** Adds an admitted internal command, as a batch of its own ahead of all waiting commands. */
-  public synchronized void prepend(
+  /** Like {@link #tryAppend}, but in a batch of its own ahead of all waiting commands. */
+  public synchronized boolean tryPrepend(
       CommandKind kind, byte[] payload, @Nullable ReplySink sink, long tag) {
-    Batch batch =
-        new Batch(Slab.RECORD_HEADER_BYTES + payload.length, 1, monotonicNanos.getAsLong());
+    int bytes = Slab.RECORD_HEADER_BYTES + payload.length;
+    if (!admission.tryAdmit(bytes)) {
+      return false;
+    }
+    Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong());
     batch.append(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
     full.addFirst(batch);
     commands++;
+    return true;
   }
 
   /**
@@ -156,10 +183,5 @@ public final class Batcher {
   /** How many commands wait. */
   public synchronized int commands() {
     return commands;
-  }
-
-  /** Whether nothing waits. */
-  public synchronized boolean isEmpty() {
-    return open == null && full.isEmpty();
   }
 }

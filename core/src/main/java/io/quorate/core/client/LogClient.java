@@ -19,9 +19,8 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.session.KeepAlive;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSession;
@@ -196,25 +195,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   void closeInGroup(GroupIdentity openedIn, long session) {
     Gateway gateway = route.gateway(route.current());
     gateway.submit(
-        openedIn,
-        CommandKind.CLOSE_SESSION,
-        session,
-        0,
-        0,
-        new byte[0],
-        0,
-        0,
-        new ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {}
-
-          @Override
-          public void refused(long tag, Refusal refusal) {}
-
-          @Override
-          public void flush() {}
-        },
-        0);
+        openedIn, CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0, Replies.IGNORED, 0);
     gateway.flush();
   }
 

@@ -14,13 +14,13 @@ import io.quorate.core.protocol.Trace;
 public interface Observer {
 
   /** The role, epoch or leader changed. */
-  void onRole(RoleChange change);
+  default void onRole(RoleChange change) {}
 
   /** Everything up to {@code slot} is known here to be committed. */
-  void onCommit(long slot);
+  default void onCommit(long slot) {}
 
   /** The state machine has applied the entry. */
-  void onApplied(Entry entry);
+  default void onApplied(Entry entry) {}
 
   /** The same, with what timers and effects there are after it; to be read during the call. */
   default void onApplied(Entry entry, Outbox outbox) {
@@ -28,10 +28,10 @@ public interface Observer {
   }
 
   /** The protocol tells something. */
-  void onTrace(Trace trace);
+  default void onTrace(Trace trace) {}
 
   /** The replica stopped for good. */
-  void onHalt(String reason);
+  default void onHalt(String reason) {}
 
   /** The replica must take no part in its group any more; its process stays, to say why. */
   default void onStandAside(String reason) {

@@ -93,7 +93,7 @@ public final class MajorityCheck {
   public void connected(NodeId peer, boolean comparesResults) {
     unanswered.remove(peer);
     Witness previous = witnesses.remove(peer);
-    if (comparesResults && !peer.equals(self)) {
+    if (comparesResults) {
       witnesses.put(peer, new Witness(previous));
     }
   }

@@ -15,14 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class PeerVersions {
   private static final int UNKNOWN = 0;
 
-  private final NodeId self;
   private final TreeMap<NodeId, Integer> announced = new TreeMap<>();
   private final TreeSet<NodeId> disconnected = new TreeSet<>();
   private volatile boolean anyDisconnected;
 
   /** Starts with this replica's own version. */
   public PeerVersions(NodeId self, int version) {
-    this.self = self;
     announced.put(self, version);
   }
 
@@ -34,10 +32,8 @@ public final class PeerVersions {
 
   /** Records the end of a connection. */
   public synchronized void disconnected(NodeId peer) {
-    if (!peer.equals(self)) {
-      disconnected.add(peer);
-      anyDisconnected = true;
-    }
+    disconnected.add(peer);
+    anyDisconnected = true;
   }
 
   /** Records a message, since the end of an old connection can be reported after a new one. */

@@ -48,7 +48,7 @@ class RestoreTest {
 
   private static Snapshot write(Capture capture) throws IOException {
     var out = new ByteArrayOutputStream();
-    capture.content().writeTo(out);
+    capture.writeTo(out);
     return new Snapshot(capture.draft("s" + capture.slot()), out.toByteArray());
   }
 

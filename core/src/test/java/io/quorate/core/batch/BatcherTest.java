@@ -137,7 +137,7 @@ class BatcherTest {
     assertThat(batch).isNotNull();
     assertThat(batch.count()).isEqualTo(2);
     assertThat(batch.sizeBytes()).isEqualTo(2 * RECORD + 3);
-    assertThat(batcher.isEmpty()).isTrue();
+    assertThat(batcher.commands()).isZero();
     assertThat(batcher.cut()).isNull();
 
     Entry entry = batch.seal(1, 1, 1, 99, ChainHash.ROOT);

@@ -163,13 +163,6 @@ final class MajorityCheckTest {
   }
 
   @Test
-  void aReplicaThatSendsToItselfIsNotItsOwnPeer() {
-    check.connected(N1, true);
-
-    assertThat(check.reachable().voters()).containsExactly(N1);
-  }
-
-  @Test
   void laggingPeersAreAwaitedForALimitedTime() {
     own.apply(1);
 

@@ -42,13 +42,6 @@ final class PeerVersionsTest {
   }
 
   @Test
-  void theOwnVersionAlwaysCounts() {
-    versions.disconnected(N1);
-
-    assertThat(versions.supportedByAll(List.of(N1))).isEqualTo(2);
-  }
-
-  @Test
   void aVersionCountsOnlyWhileThePeerIsConnected() {
     versions.connected(N2, 3);
     versions.disconnected(N2);

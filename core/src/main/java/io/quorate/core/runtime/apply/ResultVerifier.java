@@ -160,7 +160,7 @@ public final class ResultVerifier implements Actor {
    * confirmed it, or too few voters answer and none of them differs. Otherwise this starts a check,
    * after which the caller is woken.
    */
-  boolean allows(long index) {
+  public boolean allows(long index) {
     if (isAllowed(index)) {
       return true;
     }

@@ -4,7 +4,6 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -12,11 +11,10 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.shared.ApplyQueue.Retry;
+import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.LogTime;
 import java.util.ArrayDeque;
 import java.util.Iterator;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +27,7 @@ import java.util.function.Supplier;
  * as anything was refused, or the role changed, nobody knows of a single command whether it is, and
  * all that wait are admitted again.
  */
-final class Retries {
+public final class Retries {
   /** Beyond so many, commands are logged again rather than looked for after every turn. */
   private static final int WAITING_MAX = 1024;
 
@@ -37,34 +35,26 @@ final class Retries {
 
   private final Applier applier;
   private final Batcher batcher;
-  private final Admission admission;
   private final ConsensusMetrics metrics;
   private final Supplier<RoleChange> role;
   private final Runnable wakeLoop;
-  private final Consumer<ReplySink> touch;
+  private final ReplyBuffer replies;
   private final LogTime time = new LogTime();
   private final ArrayDeque<Retry> waiting = new ArrayDeque<>();
 
-  /**
-   * Begins without any.
-   *
-   * @param touch told each sink that was given an answer, to be flushed later
-   */
-  Retries(
+  public Retries(
       Applier applier,
       Batcher batcher,
-      Admission admission,
       ConsensusMetrics metrics,
       Supplier<RoleChange> role,
       Runnable wakeLoop,
-      Consumer<ReplySink> touch) {
+      ReplyBuffer replies) {
     this.applier = applier;
     this.batcher = batcher;
-    this.admission = admission;
     this.metrics = metrics;
     this.role = role;
     this.wakeLoop = wakeLoop;
-    this.touch = touch;
+    this.replies = replies;
   }
 
   /** Takes one that has just come. */
@@ -96,9 +86,9 @@ final class Retries {
     OneReply reply = new OneReply(retry.sink(), retry.tag());
     switch (applier.answerAgain(retry.session(), retry.sequence(), logNanos(now), reply)) {
       case ANSWERED -> {
-        admission.release(retry.admittedBytes());
+        batcher.admission().release(retry.admittedBytes());
         metrics.retriesAnswered().increment();
-        touch.accept(retry.sink());
+        replies.touch(retry.sink());
       }
       case TO_BE_LOGGED -> admitAgain(retry);
       case UNKNOWN -> {
@@ -136,10 +126,9 @@ final class Retries {
 
   /** Ends one that will not be looked at any more; this sending was surely not logged. */
   void refuse(Retry retry, Refusal why) {
-    admission.release(retry.admittedBytes());
+    batcher.admission().release(retry.admittedBytes());
     metrics.commandsRefused().increment();
-    retry.sink().refused(retry.tag(), why);
-    touch.accept(retry.sink());
+    replies.refuse(retry.sink(), retry.tag(), why);
   }
 
   /** Ends all that wait. */

@@ -19,6 +19,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class SnapshotWriter implements Actor {
   private static final long VERIFY_TIMEOUT_NANOS = 5_000_000_000L;
 
   private record Request(
-      Capture capture, String nonce, long deadlineNanos, @Nullable ReplySink sink, long tag) {}
+      Capture capture, String nonce, long deadlineNanos, ReplySink sink, long tag) {}
 
   private final AtomicReference<@Nullable Request> request = new AtomicReference<>();
   private final SnapshotStore store;
@@ -81,7 +82,7 @@ public final class SnapshotWriter implements Actor {
   }
 
   /** Takes over the capture; only while not busy; by the apply loop. */
-  void offer(Capture capture, Now now, @Nullable ReplySink sink, long tag) {
+  void offer(Capture capture, Now now, ReplySink sink, long tag) {
     long deadlineNanos = now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
     request.set(new Request(capture, Long.toHexString(now.wallNanos()), deadlineNanos, sink, tag));
     wake();
@@ -117,17 +118,16 @@ public final class SnapshotWriter implements Actor {
     } catch (NoSpace | StateNotSaved e) {
       note(e);
       request.set(null);
-      answer(work.sink, work.tag, RefusalCode.OVERLOADED, String.valueOf(e.getMessage()));
+      Replies.refuse(
+          work.sink, work.tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(e.getMessage())));
       return Long.MAX_VALUE;
     } catch (RuntimeException e) {
       request.set(null);
-      answer(work.sink, work.tag, RefusalCode.HALTED, String.valueOf(e.getMessage()));
+      Replies.refuse(
+          work.sink, work.tag, Refusal.of(RefusalCode.HALTED, String.valueOf(e.getMessage())));
       throw e;
     }
-    if (work.sink != null) {
-      work.sink.done(work.tag, saved.lastIndex(), saved.epoch(), new byte[0]);
-      work.sink.flush();
-    }
+    Replies.done(work.sink, work.tag, saved.lastIndex(), saved.epoch(), new byte[0]);
     return Long.MAX_VALUE;
   }
 
@@ -146,7 +146,7 @@ public final class SnapshotWriter implements Actor {
         if (!disk.isEnough()) {
           store.prune(1, leases.pinned(now)); // or the new one may not fit
         }
-        saved = store.save(capture.draft(id), capture.content());
+        saved = store.save(capture.draft(id), capture);
         store.prune(disk.isEnough() ? keep : 1, leases.pinned(now));
         metrics.snapshotsTaken().increment();
       }
@@ -155,9 +155,10 @@ public final class SnapshotWriter implements Actor {
   }
 
   /** The state could not be captured. By the apply loop. */
-  void refuse(StateNotSaved failure, @Nullable ReplySink sink, long tag) {
+  void refuse(StateNotSaved failure, ReplySink sink, long tag) {
     note(failure);
-    answer(sink, tag, RefusalCode.OVERLOADED, String.valueOf(failure.getMessage()));
+    Replies.refuse(
+        sink, tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(failure.getMessage())));
   }
 
   /** Nothing is lost: the log stays as long as it is, and the apply loop asks again. */
@@ -170,19 +171,12 @@ public final class SnapshotWriter implements Actor {
     disk.snapshotTrouble(why);
   }
 
-  private static void answer(@Nullable ReplySink sink, long tag, RefusalCode code, String why) {
-    if (sink != null) {
-      sink.refused(tag, Refusal.of(code, why));
-      sink.flush();
-    }
-  }
-
   /** Answers whoever waits; once the replica is halted. */
   public void refuseEverything() {
     Request left = request.getAndSet(null);
     if (left != null) {
       left.capture.close();
-      answer(left.sink, left.tag, RefusalCode.HALTED, halt.sentence());
+      Replies.refuse(left.sink, left.tag, halt.refusal());
     }
   }
 

@@ -7,19 +7,18 @@ import io.quorate.core.apply.QueryFailed;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.Question;
 import io.quorate.core.port.Clock;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.ReadCall;
+import io.quorate.core.time.GroupTime;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Asks the state machine for reads, once it is as far as they need. Confined to the apply loop. */
-final class StateReads {
+public final class StateReads {
   private record Waiting(ReadCall call, ReadCall.Terms terms) {}
 
   private final Applier applier;
@@ -27,31 +26,25 @@ final class StateReads {
   private final Clock clock;
   private final QueryTime time;
   private final ConsensusMetrics metrics;
-  private final Predicate<ReadCall> askAgain;
-  private final Consumer<ReplySink> touch;
+  private final LoopQueue loop;
+  private final ReplyBuffer replies;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-  /**
-   * Begins without any.
-   *
-   * @param askAgain lets the protocol decide once more about a read; false if it has no room
-   * @param touch told each sink that was given an answer, to be flushed later
-   */
-  StateReads(
+  public StateReads(
       Applier applier,
       int waitingMax,
       Clock clock,
-      QueryTime time,
+      GroupTime time,
       ConsensusMetrics metrics,
-      Predicate<ReadCall> askAgain,
-      Consumer<ReplySink> touch) {
+      LoopQueue loop,
+      ReplyBuffer replies) {
     this.applier = applier;
     this.waitingMax = waitingMax;
     this.clock = clock;
-    this.time = time;
+    this.time = new QueryTime(applier, time, clock);
     this.metrics = metrics;
-    this.askAgain = askAgain;
-    this.touch = touch;
+    this.loop = loop;
+    this.replies = replies;
   }
 
   /** Serves reads that have just come, or keeps them. */
@@ -117,7 +110,7 @@ final class StateReads {
     }
     metrics.readsServed().increment();
     call.sink().done(call.tag(), applier.appliedIndex(), 0, answer);
-    touch.accept(call.sink());
+    replies.touch(call.sink());
   }
 
   /** Between the proof and this moment more time has passed than the caller allows. */
@@ -126,7 +119,11 @@ final class StateReads {
       refuse(
           call,
           Refusal.of(RefusalCode.NOT_READY, "the state here was older than the bound allows"));
-    } else if (!askAgain.test(call)) {
+      return;
+    }
+    boolean queued = loop.offerRead(call);
+    loop.wake();
+    if (!queued) {
       refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many reads wait"));
     }
   }
@@ -138,9 +135,7 @@ final class StateReads {
     }
   }
 
-  /** Refuses one. */
   void refuse(ReadCall call, Refusal why) {
-    call.sink().refused(call.tag(), why);
-    touch.accept(call.sink());
+    replies.refuse(call.sink(), call.tag(), why);
   }
 }

@@ -4,10 +4,8 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.log.Slab;
 import io.quorate.core.outbox.Firing;
 import io.quorate.core.outbox.Timers;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -22,24 +20,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * A leader's duty towards timers: propose to fire those whose time has come. Whether they fire is
- * decided at apply, by consensus time, alike everywhere. Confined to the apply loop, but for
- * refusals.
+ * Proposes on the leader that due timers fire. All replicas decide this alike when they apply the
+ * proposal, by consensus time. Confined to the apply loop, except for refusals.
  */
-final class TimerProposer implements ReplySink {
+public final class TimerProposer implements ReplySink {
   private static final int AT_ONCE_MAX = 4096;
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Applier applier;
   private final Batcher batcher;
-  private final Admission admission;
   private final GroupTime time;
   private final Supplier<RoleChange> role;
   private final LoopQueue loop;
   private final ApplyQueue apply;
 
   /** Proposed and not answered yet: until they are nobody can tell which are still to be fired. */
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
 
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
@@ -50,17 +46,15 @@ final class TimerProposer implements ReplySink {
   private long provedNanos;
   private long provedAtNanos;
 
-  TimerProposer(
+  public TimerProposer(
       Applier applier,
       Batcher batcher,
-      Admission admission,
       GroupTime time,
       Supplier<RoleChange> role,
       LoopQueue loop,
       ApplyQueue apply) {
     this.applier = applier;
     this.batcher = batcher;
-    this.admission = admission;
     this.time = time;
     this.role = role;
     this.loop = loop;
@@ -70,7 +64,7 @@ final class TimerProposer implements ReplySink {
   /** Does what is due; returns when it wants to look again. */
   long turn(Now now) {
     Timers timers = applier.outbox().timers();
-    if (timers.size() == 0 || underWay.get() > 0 || role.get().role() != Role.LEADER) {
+    if (timers.size() == 0 || inFlight.get() > 0 || role.get().role() != Role.LEADER) {
       return Long.MAX_VALUE;
     }
     long nowNanos = now.monotonicNanos();
@@ -118,12 +112,11 @@ final class TimerProposer implements ReplySink {
   private boolean propose(Timers timers, long timeNanos) {
     boolean proposed = false;
     for (Firing firing : timers.due(timeNanos, AT_ONCE_MAX)) {
-      byte[] payload = firing.encode();
-      if (!admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
+      inFlight.incrementAndGet();
+      if (!batcher.tryAppend(CommandKind.TIMER, firing.encode(), this)) {
+        inFlight.decrementAndGet();
         break;
       }
-      underWay.incrementAndGet();
-      batcher.append(CommandKind.TIMER, 0, 0, 0, payload, 0, payload.length, this, 0);
       proposed = true;
     }
     if (proposed) {
@@ -135,13 +128,13 @@ final class TimerProposer implements ReplySink {
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
     wasEarly |= result.length == Long.BYTES; // by so much
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
   }
 
   @Override
   public void refused(long tag, Refusal refusal) {
     refused = true;
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
   }
 
   @Override

@@ -6,9 +6,8 @@ import io.quorate.api.Lead;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
 import io.quorate.api.RoleChange;
-import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.Replies;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -49,40 +48,25 @@ final class DutyRunner implements Consumer<RoleChange> {
     }
   }
 
-  private void begin(LeaderTerm tenure) throws Exception {
-    while (leads(tenure)) {
+  private void begin(LeaderTerm term) throws Exception {
+    while (leads(term)) {
       // The read is a proof only if the same epoch leads before and after it.
-      if (isAnswered() && leads(tenure)) {
-        duty.begin(tenure);
+      if (isAnswered() && leads(term)) {
+        duty.begin(term);
         return;
       }
       Thread.sleep(ASK_AGAIN_MILLIS);
     }
   }
 
-  private boolean leads(LeaderTerm tenure) {
+  private boolean leads(LeaderTerm term) {
     io.quorate.core.protocol.RoleChange role = replica.role();
-    return role.role() == Role.LEADER && role.epoch() == tenure.epoch() && !tenure.isOver();
+    return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
   }
 
   private boolean isAnswered() throws Exception {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    replica.ask(
-        (outbox, now) -> NOTHING,
-        new ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {
-            answered.complete(true);
-          }
-
-          @Override
-          public void refused(long tag, Refusal refusal) {
-            answered.complete(false);
-          }
-
-          @Override
-          public void flush() {}
-        });
+    replica.ask((outbox, now) -> NOTHING, Replies.onReply(answered::complete));
     return answered.get();
   }
 

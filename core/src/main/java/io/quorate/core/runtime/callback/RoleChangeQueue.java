@@ -20,7 +20,7 @@ final class RoleChangeQueue {
   private final Consumer<RoleChange> listener;
   private final ArrayDeque<RoleChange> waiting = new ArrayDeque<>();
   private boolean closed;
-  private @Nullable Thread teller;
+  private @Nullable Thread worker;
 
   RoleChangeQueue(Consumer<RoleChange> listener) {
     this.listener = listener;
@@ -35,8 +35,8 @@ final class RoleChangeQueue {
       waiting.removeFirst();
     }
     waiting.addLast(change);
-    if (teller == null) {
-      teller = Thread.ofVirtual().name("quorate-role").start(this::tell);
+    if (worker == null) {
+      worker = Thread.ofVirtual().name("quorate-role").start(this::tell);
     }
   }
 
@@ -53,7 +53,7 @@ final class RoleChangeQueue {
   private synchronized @Nullable RoleChange take() {
     RoleChange next = waiting.pollFirst();
     if (next == null) {
-      teller = null;
+      worker = null;
     }
     return next;
   }
@@ -64,6 +64,6 @@ final class RoleChangeQueue {
     while (waiting.size() > 1) {
       waiting.removeFirst();
     }
-    return teller;
+    return worker;
   }
 }

@@ -45,7 +45,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
   private final Users users;
   private final Observer next;
   private final List<RoleChangeQueue> feeds = new ArrayList<>();
-  private final List<DutyRunner> tenures = new ArrayList<>();
+  private final List<DutyRunner> runners = new ArrayList<>();
   private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
   private boolean stopped;
 
@@ -63,9 +63,9 @@ public final class RoleNotifier implements Observer, AutoCloseable {
    */
   public synchronized void begin(Replica replica, ReplicatedLog log) {
     for (Lead.Duty duty : users.duties()) {
-      tenures.add(new DutyRunner(duty, replica, log));
+      runners.add(new DutyRunner(duty, replica, log));
     }
-    tenures.forEach(each -> feeds.add(new RoleChangeQueue(each)));
+    runners.forEach(each -> feeds.add(new RoleChangeQueue(each)));
     users.listeners().forEach(each -> feeds.add(new RoleChangeQueue(each)));
     feeds.forEach(feed -> feed.offer(last));
   }
@@ -132,13 +132,13 @@ public final class RoleNotifier implements Observer, AutoCloseable {
     synchronized (this) {
       stopped = true;
       feeds.forEach(feed -> {
-        Thread teller = feed.close();
-        if (teller != null) {
-          working.add(teller);
+        Thread worker = feed.close();
+        if (worker != null) {
+          working.add(worker);
         }
       });
     }
-    tenures.forEach(each -> working.addAll(each.close()));
+    runners.forEach(each -> working.addAll(each.close()));
     working.remove(Thread.currentThread()); // one of them ends the replica: it has more to do
     long deadline = System.nanoTime() + LAST_WORK_MAX.toNanos();
     try {

@@ -3,10 +3,8 @@
 package io.quorate.core.runtime.loop;
 
 import io.quorate.api.Role;
-import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.log.Slab;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
@@ -14,19 +12,18 @@ import io.quorate.core.runtime.shared.LogTime;
 import io.quorate.core.session.ExpireSessions;
 
 /**
- * A leader's duty towards sessions: propose that the silent ones be forgotten. Whether they are is
- * decided at apply, by consensus time, alike everywhere. Confined to the loop.
+ * Proposes on the leader that silent sessions expire. All replicas decide this alike when they
+ * apply the proposal, by consensus time. Confined to the replica loop.
  *
- * <p>Silence counts only while somebody listened. A new leader begins with a grace; one that was
- * stopped, or could not lead for a while, takes that time off its clock, and makes up for it at
- * half the pace of time, so that a client that lives is heard before.
+ * <p>Silence counts only while a leader was listening. A new leader starts with a grace period. A
+ * leader that was paused, or could not lead for a while, subtracts that time from its clock and
+ * catches up at half speed, so that live clients are heard first.
  */
 final class SessionExpirer {
   private static final long PROPOSE_EVERY_NANOS = 1_000_000_000;
 
   private final ApplyProgress apply;
   private final Batcher batcher;
-  private final Admission admission;
   private final LogTime time = new LogTime();
   private long nextNanos = Long.MIN_VALUE;
   private long ledEpoch = -1;
@@ -34,14 +31,13 @@ final class SessionExpirer {
   private long unheardNanos;
   private boolean leads;
 
-  SessionExpirer(ApplyProgress apply, Batcher batcher, Admission admission) {
+  SessionExpirer(ApplyProgress apply, Batcher batcher) {
     this.apply = apply;
     this.batcher = batcher;
-    this.admission = admission;
   }
 
-  /** Signs of life cannot be logged now: the time until they can is no silence. */
-  void rest() {
+  /** Stops counting silence, because keep-alives cannot be logged at the moment. */
+  void pause() {
     leads = false;
   }
 
@@ -68,10 +64,8 @@ final class SessionExpirer {
     if (nowNanos < nextNanos || apply.earliestExpiryNanos() > heardNanos) {
       return;
     }
-    byte[] payload = ExpireSessions.encode(heardNanos);
-    if (admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
+    if (batcher.tryAppend(CommandKind.EXPIRE_SESSIONS, ExpireSessions.encode(heardNanos), null)) {
       nextNanos = nowNanos + PROPOSE_EVERY_NANOS;
-      batcher.append(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, payload, 0, payload.length, null, 0);
     }
   }
 }

@@ -5,13 +5,10 @@ package io.quorate.core.runtime.loop;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
-import io.quorate.core.log.Slab;
-import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -41,7 +38,6 @@ public final class VersionManager {
   private final MembershipTracker group;
   private final ApplyProgress progress;
   private final Batcher batcher;
-  private final Admission admission;
   private long ledEpoch = -1;
   private long notBeforeNanos;
 
@@ -52,21 +48,19 @@ public final class VersionManager {
       NodeId self,
       StateMachine machine,
       boolean automatic,
-      Backend.Needs needs,
+      boolean onObjectStore,
       MembershipTracker group,
       ApplyProgress progress,
-      Batcher batcher,
-      Admission admission) {
+      Batcher batcher) {
     this.machine = machine;
     this.version = Math.max(VersionRows.INITIAL, machine.version());
     this.automatic = automatic;
     // A leader on an object store needs no peers, so it may not have found them all yet.
-    this.startDelayNanos = needs.objects() ? RETRY_NANOS : 0;
+    this.startDelayNanos = onObjectStore ? RETRY_NANOS : 0;
     this.peers = new PeerVersions(self, version);
     this.group = group;
     this.progress = progress;
     this.batcher = batcher;
-    this.admission = admission;
   }
 
   /** Returns the highest version that this replica's code supports. */
@@ -174,12 +168,7 @@ public final class VersionManager {
   }
 
   private boolean propose(int next, @Nullable ReplySink sink, long tag) {
-    byte[] payload = VersionRows.proposal(next);
-    if (!admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
-      return false;
-    }
-    batcher.prepend(CommandKind.OPEN_SESSION, payload, sink, tag);
-    return true;
+    return batcher.tryPrepend(CommandKind.OPEN_SESSION, VersionRows.proposal(next), sink, tag);
   }
 
   private static boolean hasNoCommands(LogView log) {

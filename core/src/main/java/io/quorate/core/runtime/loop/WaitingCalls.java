@@ -2,83 +2,141 @@
 
 package io.quorate.core.runtime.loop;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ApplyQueue.Task;
+import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
 import io.quorate.core.runtime.shared.ReadCall;
+import io.quorate.core.runtime.shared.Replies;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Reads and requests of operators that wait for what the core says of them. By the loop. */
+/**
+ * Submits reads and admin requests to the protocol, and keeps them until it has decided. Confined
+ * to the replica loop.
+ */
 public final class WaitingCalls {
-  private record ReadGroup(List<ReadCall> calls, long deadlineNanos) {}
+  private static final int READS_A_TURN_MAX = 4096;
 
+  private final LoopQueue queue;
   private final ApplyQueue apply;
   private final Duration readTimeout;
-  private final Map<Long, ReadGroup> reads = new LinkedHashMap<>();
+  private final ConsensusMetrics metrics;
+  private final Map<Long, List<ReadCall>> reads = new LinkedHashMap<>();
   private final Map<Long, AdminCall> admins = new HashMap<>();
-  private long nextId = 1;
 
-  public WaitingCalls(ApplyQueue apply, Duration readTimeout) {
+  /** Reads that need a leader, while there is none. */
+  private final List<ReadCall> heldReads = new ArrayList<>();
+
+  private long nextId = 1;
+  private int adminsGathered;
+  private int readsGathered;
+
+  public WaitingCalls(
+      LoopQueue queue, ApplyQueue apply, Duration readTimeout, ConsensusMetrics metrics) {
+    this.queue = queue;
     this.apply = apply;
     this.readTimeout = readTimeout;
+    this.metrics = metrics;
   }
 
-  /** Keeps reads that are decided together; returns their number. */
-  public long add(List<ReadCall> calls) {
-    long id = nextId++;
-    reads.put(id, new ReadGroup(calls, calls.get(0).deadlineNanos()));
-    return id;
+  /** See {@link ReplicaLoop#gather}. */
+  void gather() {
+    adminsGathered = queue.admins.size();
+    readsGathered = queue.reads.size();
   }
 
-  /** Keeps a request; returns its number. */
-  public long add(AdminCall call) {
+  /** Registers a request, and returns the protocol input for it. */
+  Event add(AdminCall call) {
     long id = nextId++;
     admins.put(id, call);
-    return id;
+    return new Event.Admin(id, call.command());
   }
 
-  /** The state of a slot is fresh enough for them, until the given time. */
+  void stepAdmin(ReplicaCore core, Now now, Effects out) {
+    for (int left = adminsGathered; left > 0; left--) {
+      AdminCall call = requireNonNull(queue.admins.poll());
+      core.step(add(call), now, out);
+    }
+  }
+
+  /** Submits reads, one round per consistency level. Returns true if more are queued. */
+  boolean stepReads(boolean held, ReplicaCore core, Now now, Effects out) {
+    if (readsGathered == 0 && heldReads.isEmpty()) {
+      return false;
+    }
+    Map<ReadConsistency, List<ReadCall>> groups = new LinkedHashMap<>();
+    if (!held && !heldReads.isEmpty()) {
+      heldReads.forEach(call -> addToGroup(call, groups));
+      heldReads.clear();
+    }
+    for (int left = Math.min(readsGathered, READS_A_TURN_MAX); left > 0; left--) {
+      ReadCall call = requireNonNull(queue.reads.poll());
+      if (held && !(call.consistency() instanceof ReadConsistency.Bounded)) {
+        heldReads.add(call);
+      } else {
+        addToGroup(call, groups);
+      }
+    }
+    groups.forEach((consistency, group) -> {
+      metrics.readRounds().increment();
+      long id = nextId++;
+      reads.put(id, group);
+      core.step(new Event.ReadRequested(id, consistency), now, out);
+    });
+    return readsGathered > READS_A_TURN_MAX;
+  }
+
+  private static void addToGroup(ReadCall call, Map<ReadConsistency, List<ReadCall>> groups) {
+    groups.computeIfAbsent(call.consistency(), mode -> new ArrayList<>()).add(call);
+  }
+
+  /** Lets the reads be served from the state at {@code slot}, until the given time. */
   void answerReads(long readId, long slot, long freshUntilNanos) {
-    ReadGroup group = reads.remove(readId);
+    List<ReadCall> group = reads.remove(readId);
     if (group != null) { // else it timed out before
-      apply.offerReads(group.calls, slot, freshUntilNanos);
+      apply.offer(new Task.Reads(group, new ReadCall.Terms(slot, 0, freshUntilNanos)));
     }
   }
 
   void refuseReads(long readId, Refusal why) {
-    ReadGroup group = reads.remove(readId);
+    List<ReadCall> group = reads.remove(readId);
     if (group != null) {
-      refuse(group.calls, why);
+      refuse(group, why);
     }
   }
 
-  void answerAdmin(long requestId, long epoch) {
+  void completeAdmin(long requestId, long epoch, @Nullable Refusal why) {
     AdminCall call = admins.remove(requestId);
-    if (call != null) {
-      call.sink().done(call.tag(), 0, epoch, new byte[0]);
-      call.sink().flush();
-    }
-  }
-
-  void refuseAdmin(long requestId, Refusal why) {
-    AdminCall call = admins.remove(requestId);
-    if (call != null) {
-      refuse(call, why);
+    if (call != null && why != null) {
+      Replies.refuse(call.sink(), call.tag(), why);
+    } else if (call != null) {
+      Replies.done(call.sink(), call.tag(), 0, epoch, new byte[0]);
     }
   }
 
   /** Refuses the reads that waited too long; returns when the next one is due. */
   long expireReads(Now now) {
     while (!reads.isEmpty()) {
-      Map.Entry<Long, ReadGroup> oldest = reads.entrySet().iterator().next();
-      if (oldest.getValue().deadlineNanos > now.monotonicNanos()) {
-        return oldest.getValue().deadlineNanos;
+      Map.Entry<Long, List<ReadCall>> oldest = reads.entrySet().iterator().next();
+      long deadlineNanos = oldest.getValue().get(0).deadlineNanos();
+      if (deadlineNanos > now.monotonicNanos()) {
+        return deadlineNanos;
       }
       refuseReads(
           oldest.getKey(),
@@ -90,29 +148,32 @@ public final class WaitingCalls {
   }
 
   /**
-   * Ends all calls because the replica stops. The protocol has already started on the admin
-   * requests, so the group may still complete them.
+   * Ends all calls because the replica stops. The protocol has already started on the submitted
+   * admin requests, so the group may still complete them.
    */
   void refuseAll(Refusal why) {
+    refuse(heldReads, why);
+    heldReads.clear();
+    for (ReadCall call = queue.reads.poll(); call != null; call = queue.reads.poll()) {
+      refuse(List.of(call), why);
+    }
+    for (AdminCall call = queue.admins.poll(); call != null; call = queue.admins.poll()) {
+      Replies.refuse(call.sink(), call.tag(), why);
+    }
     for (long readId : List.copyOf(reads.keySet())) {
       refuseReads(readId, why);
     }
     for (long requestId : List.copyOf(admins.keySet())) {
-      refuseAdmin(requestId, Refusal.of(RefusalCode.INDETERMINATE, why.text()));
+      completeAdmin(requestId, 0, Refusal.of(RefusalCode.INDETERMINATE, why.text()));
     }
   }
 
-  static void refuse(List<ReadCall> calls, Refusal why) {
+  private static void refuse(List<ReadCall> calls, Refusal why) {
     for (ReadCall call : calls) {
       call.sink().refused(call.tag(), why);
     }
     for (ReadCall call : calls) {
       call.sink().flush();
     }
-  }
-
-  static void refuse(AdminCall call, Refusal why) {
-    call.sink().refused(call.tag(), why);
-    call.sink().flush();
   }
 }

@@ -9,12 +9,9 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.group.Announcement;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.events.EventQuestions;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.OutboxRunner;
@@ -28,12 +25,10 @@ import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.port.Transport;
-import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.Observer;
@@ -42,10 +37,18 @@ import io.quorate.core.runtime.apply.ApplyGuard;
 import io.quorate.core.runtime.apply.ApplyLoop;
 import io.quorate.core.runtime.apply.ApplyTraces;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
+import io.quorate.core.runtime.apply.EntryApplier;
+import io.quorate.core.runtime.apply.EntryBacklog;
+import io.quorate.core.runtime.apply.ReplyBuffer;
 import io.quorate.core.runtime.apply.ResultFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
+import io.quorate.core.runtime.apply.Retries;
+import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.runtime.apply.SnapshotWriter;
-import io.quorate.core.runtime.loop.PendingReplies;
+import io.quorate.core.runtime.apply.StateReads;
+import io.quorate.core.runtime.apply.TimerProposer;
+import io.quorate.core.runtime.loop.CommitPipeline;
+import io.quorate.core.runtime.loop.Housekeeping;
 import io.quorate.core.runtime.loop.ReplicaLoop;
 import io.quorate.core.runtime.loop.TurnEffects;
 import io.quorate.core.runtime.loop.VersionManager;
@@ -58,53 +61,43 @@ import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.OnReply;
 import io.quorate.core.runtime.shared.PeerSender;
+import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogScrubber;
 import io.quorate.core.runtime.storage.LogWriter;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.snapshot.SnapshotMismatch;
 import io.quorate.core.time.GroupTime;
-import io.quorate.core.verify.VerifyMessage;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica of one group: a pure core, surrounded by the loops that carry out what it decides.
- * Five actors: the loop, the log writer, the apply loop, and two for replicas that lag and for
- * snapshots; a sixth verifies results, and a seventh reads the log in search of damage. Which
- * threads run them is the {@link ActorHost}'s business.
+ * Assembles, starts and stops one replica: a pure protocol core, and the actors that carry out its
+ * decisions. The {@link ActorHost} chooses the threads that run them.
  */
 public final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
   /**
-   * What a replica is made of. It takes over transport and stores, and closes them.
+   * The components of a replica. It takes ownership of the transport and the storage.
    *
-   * @param objects {@link ObjectStore#NONE} for backends that need none
    * @param stateMachine the user's; only ever called by the apply loop
-   * @param members what the replica remembers of its group
    * @param effects handlers of effects; {@link EffectHost#NONE} if there are none
-   * @param tracer is told of the commands that are executed; null: nobody is
+   * @param tracer receives the executed commands; may be null
    * @param transport must encode messages with a {@link io.quorate.core.verify.PeerCodec}
-   * @param results keeps hashes of results for the next start; null if there is no such file
    */
   public record Parts(
       Seat seat,
       Backend backend,
       StateMachine stateMachine,
-      LogStore log,
-      SnapshotStore snapshots,
-      ObjectStore objects,
+      ReplicaStorage storage,
       Transport transport,
       Clock clock,
       ActorHost host,
@@ -112,123 +105,9 @@ public final class Replica implements AutoCloseable {
       SessionLimits sessionLimits,
       ConsensusMetrics metrics,
       Observer observer,
-      Membership members,
       EffectHost effects,
       @Nullable CommandTracer tracer,
-      ApplyOptions applyOptions,
-      @Nullable SmallFile results) {
-
-    /** Of a replica that remembers nothing of the others, and has no handlers. */
-    public Parts(
-        Seat seat,
-        Backend backend,
-        StateMachine stateMachine,
-        LogStore log,
-        SnapshotStore snapshots,
-        ObjectStore objects,
-        Transport transport,
-        Clock clock,
-        ActorHost host,
-        RuntimeLimits limits,
-        SessionLimits sessionLimits,
-        ConsensusMetrics metrics,
-        Observer observer) {
-      this(
-          seat,
-          backend,
-          stateMachine,
-          log,
-          snapshots,
-          objects,
-          transport,
-          clock,
-          host,
-          limits,
-          sessionLimits,
-          metrics,
-          observer,
-          Membership.unknown(seat.self(), seat.random().nextLong()),
-          EffectHost.NONE,
-          null,
-          ApplyOptions.DEFAULT,
-          null);
-    }
-  }
-
-  /** What arrives goes to the loop, which works on the thread that brought it. */
-  private final class Inbound implements Transport.Listener {
-    @Override
-    public void onMessage(NodeId from, ProtocolMessage message) {
-      versions.peers().heard(from);
-      if (message instanceof VerifyMessage verification) {
-        verifier.receive(from, verification);
-      } else {
-        queue.receive(from, message);
-      }
-    }
-
-    @Override
-    public void flush() {
-      queue.wakeHere();
-    }
-
-    @Override
-    public Greeting greeting(NodeId to) {
-      return parts
-          .members()
-          .greeting(to)
-          .with(new Announcement(versions.version(), verifier.isEnabled()));
-    }
-
-    @Override
-    public @Nullable String meet(NodeId from, Greeting theirs) {
-      return afterHandshake(from, theirs, parts.members().meet(from, theirs));
-    }
-
-    @Override
-    public @Nullable String meetCaller(NodeId from, Greeting theirs) {
-      return afterHandshake(from, theirs, parts.members().meetCaller(from, theirs));
-    }
-
-    private @Nullable String afterHandshake(
-        NodeId from, Greeting theirs, @Nullable String refused) {
-      standAsideIfAsked();
-      if (refused == null && !from.equals(parts.seat().self())) {
-        versions.peers().connected(from, theirs.stateMachine().version());
-        verifier.connected(from, theirs.stateMachine().verifiesResults());
-        if (versions.canUpgrade()) {
-          queue.wake();
-        }
-      }
-      return refused;
-    }
-
-    @Override
-    public void lost(NodeId from) {
-      versions.peers().disconnected(from);
-      verifier.disconnected(from);
-      queue.disconnected(from);
-    }
-
-    @Override
-    public void parted(NodeId from) {
-      parts.members().parted(from);
-    }
-  }
-
-  /** What is between the effects of the state and the log. */
-  private final class EffectsDoor implements OutboxRunner.Replica {
-    @Override
-    public void ask(Question question, ReplySink sink, long tag) {
-      door.ask(question, sink, tag);
-    }
-
-    @Override
-    public void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag) {
-      door.submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
-      door.flush();
-    }
-  }
+      ApplyOptions applyOptions) {}
 
   private final Parts parts;
   private final HaltSwitch halt;
@@ -236,14 +115,12 @@ public final class Replica implements AutoCloseable {
   private final TurnEffects effects;
   private final ReplicaLoop loop;
   private final ApplyLoop apply;
-  private final SnapshotWriter taker;
-  private final RequestHandler door;
-  private final SnapshotServer lending;
+  private final SnapshotWriter snapshotWriter;
+  private final RequestHandler requests;
+  private final SnapshotServer snapshotServer;
   private final Applier applier;
   private final ApplyQueue tasks = new ApplyQueue();
-  private final Admission admission;
   private final Batcher batcher;
-  private final VersionManager versions;
   private final ResultVerifier verifier;
   private final ApplyWatchdog watchdog;
   private final ActorHost.Handle applyHandle;
@@ -262,91 +139,75 @@ public final class Replica implements AutoCloseable {
         new HaltSwitch(
             parts.observer(), (role, why) -> metrics.roles().ended(role, why, wallMillis(clock)));
     Seat seat = parts.seat();
+    NodeId self = seat.self();
+    ReplicaStorage storage = parts.storage();
+    LogStore log = storage.log();
+    SnapshotStore store = storage.snapshots();
+    boolean onObjectStore = parts.backend().needs().objects();
 
     applier =
         new Applier(
             seat.group(), parts.stateMachine(), parts.sessionLimits(), parts.applyOptions());
-    SnapshotRef restored = restoreNewest(applier, parts.snapshots());
-    DurableState durable = recover(parts, restored, limits.tailBytesMax());
+    SnapshotRef restored = storage.restoreNewest(applier);
+    DurableState durable = storage.recoverLog(parts.backend(), restored, limits.tailBytesMax());
     MembershipTracker group =
-        new MembershipTracker(parts.members(), parts.transport(), seat.members());
+        new MembershipTracker(storage.members(), parts.transport(), seat.members());
     if (restored != null) {
       group.installed(restored);
     }
 
-    admission = new Admission(limits.inFlightBytesMax());
+    // State that the threads share.
     batcher =
         new Batcher(
-            limits.batchBytesMax(), limits.batchCommandsMax(), () -> clock.now().monotonicNanos());
-    IdentityTracker identity = new IdentityTracker(parts.members(), batcher, admission);
-    PendingReplies pending = new PendingReplies(admission);
-    SnapshotLeases leases = new SnapshotLeases();
-    DiskMonitor disk =
-        new DiskMonitor(parts.log(), parts.stateMachine(), !parts.backend().needs().objects());
+            new Admission(limits.inFlightBytesMax()),
+            limits.batchBytesMax(),
+            limits.batchCommandsMax(),
+            () -> clock.now().monotonicNanos());
     queue = new LoopQueue(limits, metrics);
-    ApplyProgress progress = new ApplyProgress(applier);
-    CorruptionReporter desk = new CorruptionReporter(queue, parts.backend().repairs());
-    LogWriter writer =
-        new LogWriter(
-            parts.log(),
-            new PeerSender(parts.transport(), metrics),
-            halt,
-            metrics,
-            queue,
-            tasks,
-            disk,
-            clock);
-    lending = new SnapshotServer(parts.snapshots(), leases, halt);
-    LogReader reader =
-        new LogReader(parts.log(), parts.snapshots(), leases, halt, queue, desk, lending);
-    GroupTime time = new GroupTime(parts.clock().now());
-    runner =
-        parts.effects().types().isEmpty()
-            ? null
-            : new OutboxRunner(
-                seat.group(),
-                parts.effects(),
-                new EffectsDoor(),
-                this::role,
-                progress::effectChanges,
-                limits.commandBytesMax());
-    WaitingCalls calls = new WaitingCalls(tasks, limits.readTimeout());
+    var identity = new IdentityTracker(storage.members(), batcher);
+    var disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
+    var progress = new ApplyProgress(applier);
+    var corruption = new CorruptionReporter(queue, parts.backend().repairs());
+    var time = new GroupTime(clock.now());
+
+    // The storage threads.
+    var leases = new SnapshotLeases();
+    var releases = new PeerSender(parts.transport(), metrics);
+    var writer = new LogWriter(log, releases, halt, metrics, queue, tasks, disk, clock);
+    snapshotServer = new SnapshotServer(store, leases, halt);
+    var reader = new LogReader(log, store, leases, halt, queue, corruption, snapshotServer);
+
+    // The protocol's output.
+    var calls = new WaitingCalls(queue, tasks, limits.readTimeout(), metrics);
+    var commits =
+        new CommitPipeline(
+            batcher, tasks, applier.appliedSlot(), limits.applyBacklogBytesMax(), metrics);
     effects =
         new TurnEffects(
             queue,
             calls,
+            commits,
             writer,
             reader,
-            parts.objects(),
-            tasks,
-            progress,
+            storage.objects(),
             new PeerSender(parts.transport(), metrics),
-            pending,
-            admission,
-            batcher,
-            limits,
-            metrics,
+            group,
             halt,
             parts.observer(),
-            this::roleChanged,
-            group);
-    versions =
+            this::roleChanged);
+
+    // Versions and verification.
+    boolean autoUpgrade = parts.applyOptions().autoUpgrade();
+    var versions =
         new VersionManager(
-            seat.self(),
-            parts.stateMachine(),
-            parts.applyOptions().autoUpgrade(),
-            parts.backend().needs(),
-            group,
-            progress,
-            batcher,
-            admission);
+            self, parts.stateMachine(), autoUpgrade, onObjectStore, group, progress, batcher);
     verifier =
         new ResultVerifier(
             new ResultVerifier.Setup(
-                seat.self(),
+                self,
                 parts.applyOptions().verifyResults(),
-                parts.backend().needs().objects(),
-                new ResultFile(parts.results()),
+                onObjectStore,
+                new ResultFile(storage.results()),
                 group::latest,
                 (peer, message) -> parts.transport().send(peer, List.of(message))),
             versions.version(),
@@ -356,117 +217,119 @@ public final class Replica implements AutoCloseable {
             this::onVerdict);
     watchdog = new ApplyWatchdog(applier, tasks, parts.applyOptions().applyTimeout());
     ApplyGuard guard = new ApplyGuard(applier, verifier, watchdog, effects::role, metrics);
-    taker =
+
+    // The apply loop.
+    snapshotWriter =
         new SnapshotWriter(
-            queue,
-            parts.snapshots(),
-            leases,
-            seat.self(),
-            limits.snapshotsKept(),
-            halt,
-            metrics,
-            disk,
-            verifier);
-    apply =
-        new ApplyLoop(
-            tasks,
-            progress,
-            queue,
-            desk,
-            effects::role,
+            queue, store, leases, self, limits.snapshotsKept(), halt, metrics, disk, verifier);
+    var snapshots =
+        new SnapshotManager(
             applier,
-            parts.log(),
-            parts.snapshots(),
-            limits,
-            parts.backend().needs(),
-            admission,
-            batcher,
-            halt,
+            store,
+            snapshotWriter,
+            disk,
+            limits.snapshotEveryLogBytes(),
+            parts.backend().needs());
+    var replies = new ReplyBuffer(batcher, metrics, clock);
+    var entries =
+        new EntryApplier(
+            applier,
+            guard,
+            replies,
+            snapshots,
+            progress,
+            group,
+            identity,
             metrics,
             parts.observer(),
-            taker,
-            disk,
-            parts.clock(),
-            time,
-            this::wakeRunner,
-            group,
-            identity,
-            guard,
-            parts.tracer() == null ? null : new ApplyTraces(parts.tracer(), seat, clock));
+            parts.tracer() == null ? null : new ApplyTraces(parts.tracer(), seat, clock),
+            this::wakeRunner);
+    BooleanSupplier hasLeader = () -> effects.role().leader() != null;
+    apply =
+        new ApplyLoop(
+            new EntryBacklog(tasks, log, corruption, guard, entries),
+            entries,
+            new StateReads(applier, limits.readsWaitingMax(), clock, time, metrics, queue, replies),
+            new EventQuestions(applier.events(), applier::appliedIndex, hasLeader, replies::touch),
+            new Retries(applier, batcher, metrics, effects::role, queue::wake, replies),
+            new TimerProposer(applier, batcher, time, effects::role, queue, tasks),
+            snapshots,
+            replies,
+            queue,
+            halt);
+
+    // The replica loop.
+    ReplicaCore core = parts.backend().core(seat);
+    var housekeeping = new Housekeeping(progress, batcher, calls, disk, identity, versions, guard);
     loop =
         new ReplicaLoop(
-            parts.backend().core(seat),
-            queue,
-            effects,
-            calls,
-            tasks,
-            progress,
-            limits,
-            halt,
-            metrics,
-            batcher,
-            admission,
-            pending,
-            disk,
-            time,
-            identity,
-            versions,
-            guard);
-    door =
-        new RequestHandler(
+            core, queue, effects, calls, commits, housekeeping, progress, disk, time, halt);
+
+    // The entry points.
+    var health =
+        new ReplicaHealth(
             seat.group(),
-            seat.self(),
             parts.backend().name(),
-            limits,
-            parts.clock(),
-            halt,
-            admission,
-            batcher,
-            queue,
             loop,
-            tasks,
             progress,
-            effects,
-            parts.log(),
-            parts.snapshots(),
-            parts.objects(),
+            halt,
+            guard,
+            disk,
+            storage,
             parts.transport(),
             metrics,
-            disk,
-            lending,
-            group,
-            identity,
-            versions,
-            guard);
+            clock);
+    var commands =
+        new CommandHandler(
+            health, loop, batcher, tasks, progress, identity, versions, disk, limits, metrics,
+            clock);
+    requests =
+        new RequestHandler(
+            commands, health, queue, tasks, snapshotServer, group, limits.readTimeout(), clock);
+    var peers =
+        new PeerListener(
+            self, storage.members(), versions, verifier, queue, this::standAsideIfAsked);
+    runner =
+        parts.effects().types().isEmpty()
+            ? null
+            : new OutboxRunner(
+                seat.group(),
+                parts.effects(),
+                requests,
+                this::role,
+                progress::effectChanges,
+                limits.commandBytesMax());
 
     if (!parts.applyOptions().skipped().isEmpty()) {
       LOG.warn("state-machine.skip skips these commands: {}", parts.applyOptions().skipped());
     }
     loop.restore(durable, parts.clock().now());
-    parts.members().begin(loop::status);
+    storage.members().begin(loop::status);
     identity.applied(applier.identity());
-    String name = seat.group() + "-" + seat.self();
+    String name = seat.group() + "-" + self;
     if (verifier.isEnabled()) {
       verifier.begin(host(name + "-verify", verifier));
     }
     applyHandle = host(name + "-apply", apply);
     tasks.begin(applyHandle);
-    taker.begin(host(name + "-snapshot", taker));
-    effects.begin(host(name + "-log", writer), lending.begin(host(name + "-catch-up", reader)));
+    snapshotWriter.begin(host(name + "-snapshot", snapshotWriter));
+    effects.begin(
+        host(name + "-log", writer), snapshotServer.begin(host(name + "-catch-up", reader)));
     queue.begin(host(name + "-loop", loop));
     if (parts.backend().repairs() && !limits.scrubEvery().isZero()) {
       LogScrubber scrubber =
-          new LogScrubber(parts.log(), loop::status, desk, halt, metrics, limits.scrubEvery());
+          new LogScrubber(log, loop::status, corruption, halt, metrics, limits.scrubEvery());
       host(name + "-scrub", scrubber).wake();
     }
     if (runner != null) {
       runner.begin(host(name + "-effects", runner));
     }
     standAsideIfAsked();
-    parts.transport().start(new Inbound());
+    parts.transport().start(peers);
   }
 
   private void roleChanged() {
+    parts.metrics().roleChanges().increment();
     parts.metrics().roles().changed(effects.role(), wallMillis(parts.clock()));
     verifier.wake();
     wakeRunner();
@@ -474,7 +337,7 @@ public final class Replica implements AutoCloseable {
 
   private void onVerdict() {
     tasks.wake();
-    taker.wake();
+    snapshotWriter.wake();
     if (halt.halted() || verifier.suspension() != null) {
       wakeAll();
     }
@@ -493,9 +356,8 @@ public final class Replica implements AutoCloseable {
         done.run();
         return;
       }
-      byte[] payload = record.encode();
-      if (admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
-        batcher.prepend(CommandKind.DIGEST, payload, new OnReply(done), 0);
+      ReplySink sink = Replies.onReply(succeeded -> done.run());
+      if (batcher.tryPrepend(CommandKind.DIGEST, record.encode(), sink, 0)) {
         queue.wake();
       } else {
         done.run();
@@ -513,7 +375,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /** A replica that halted leads nobody, whatever it was before. */
+  /** Returns the current role; a halted replica is never the leader. */
   public RoleChange role() {
     RoleChange last = effects.role();
     return halt.halted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.sentence()) : last;
@@ -521,19 +383,19 @@ public final class Replica implements AutoCloseable {
 
   /** Asks by a linearizable read, without the user's state machine. */
   public void ask(Question question, ReplySink sink) {
-    door.ask(question, sink, 0);
+    requests.ask(question, sink, 0);
   }
 
-  /** A replica without its memory stays without a part in the group, however often it starts. */
+  /** Excludes a replica that lost its data from the quorum, at every start. */
   private void standAsideIfAsked() {
-    String aside = parts.members().aside();
+    String aside = parts.storage().members().aside();
     if (aside != null && !halt.halted()) {
       halt.standAside(aside);
       wakeAll();
     }
   }
 
-  /** So that all parts answer whoever waits on them. */
+  /** Wakes all actors, so that they answer their waiting callers. */
   private void wakeAll() {
     for (ActorHost.Handle each : handles) {
       each.wake();
@@ -541,27 +403,27 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Restores the state, proves the log, and begins to take part in the group.
+   * Restores the state, verifies the log, and joins the group.
    *
-   * @throws StorageFault the disk holds what it should not; nothing was changed
+   * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    */
   public static Replica start(Parts parts) {
     return new Replica(parts);
   }
 
-  /** The door for callers in this process, and what transports serve to remote ones. */
+  /** Returns the gateway for local callers, which transports also serve to remote ones. */
   public ReplicaDoor door() {
-    return door;
+    return requests;
   }
 
-  /** Why the replica stopped for good; null while it runs. */
+  /** Returns why the replica halted, or null while it runs. */
   public @Nullable String haltReason() {
     return halt.reason();
   }
 
   /**
-   * Stops at once, as a crash would, but answers everybody: what was proposed here becomes
-   * indeterminate. Hand leadership over before, see {@code node}.
+   * Stops at once, like a crash, but answers all callers: commands proposed here become
+   * indeterminate. Transfer leadership first.
    */
   @Override
   public void close() {
@@ -580,11 +442,9 @@ public final class Replica implements AutoCloseable {
     if (applyStopped) {
       apply.refuseEverything();
     }
-    taker.refuseEverything();
-    lending.refuseEverything();
-    parts.objects().close();
-    parts.snapshots().close();
-    parts.log().close();
+    snapshotWriter.refuseEverything();
+    snapshotServer.refuseEverything();
+    parts.storage().close();
   }
 
   /** Waits for the apply loop, unless it is stuck in a command. Returns true if it has stopped. */
@@ -617,57 +477,5 @@ public final class Replica implements AutoCloseable {
                 });
     handles.add(handle);
     return handle;
-  }
-
-  private static DurableState recover(
-      Parts parts, @Nullable SnapshotRef restored, long tailBytesMax) {
-    DurableState durable = parts.log().recover(restored, tailBytesMax);
-    if (!durable.faulty().isEmpty() && !parts.backend().repairs()) {
-      throw new StorageFault(
-          "the log is damaged at slot "
-              + durable.faulty().getFirst().slot()
-              + ", and the backend "
-              + parts.backend().name()
-              + " does not repair it; keep the directory and leave this replica stopped, the group"
-              + " goes on while a majority of all its members runs. See 'A replica whose files are"
-              + " lost or damaged' in docs/operating.md");
-    }
-    long reached = restored == null ? 0 : restored.slot();
-    if (durable.base().slot() > reached) {
-      throw new StorageFault(
-          "the log begins after slot "
-              + durable.base().slot()
-              + ", but the newest snapshot that can be read reaches only slot "
-              + reached
-              + "; restore the snapshots of this replica from where they went");
-    }
-    return durable;
-  }
-
-  /** Restores the newest snapshot that can be read; an older one serves if the log reaches it. */
-  private static @Nullable SnapshotRef restoreNewest(Applier applier, SnapshotStore snapshots) {
-    List<SnapshotRef> complete = snapshots.found();
-    StorageFault first = null;
-    for (int i = complete.size() - 1; i >= 0; i--) {
-      SnapshotRef snapshot = complete.get(i);
-      try (InputStream in = snapshots.open(snapshot)) {
-        applier.restore(snapshot, in);
-        // The others are read now, when nobody waits for a running replica.
-        LOG.debug("{} restored, of {} sound ones", snapshot, snapshots.list().size());
-        return snapshot;
-      } catch (SnapshotMismatch e) {
-        // Another copy of it would say the same: this is the wrong release, group or state machine.
-        throw new StorageFault(snapshot + ": " + e.getMessage(), e);
-      } catch (IOException | StorageFault e) {
-        LOG.warn("cannot restore {}: {}", snapshot, e.getMessage());
-        if (first == null) {
-          first = new StorageFault("cannot restore " + snapshot + ": " + e.getMessage(), e);
-        }
-      }
-    }
-    if (first != null) {
-      throw first;
-    }
-    return null;
   }
 }

@@ -20,11 +20,11 @@ public final class ApplyProgress {
 
   /** That of a state machine that was just restored. */
   public ApplyProgress(Applier applier) {
-    tell(applier, 0);
+    publish(applier, 0);
   }
 
-  /** Takes a new picture; the slot last, by which others see that there is one. */
-  public void tell(Applier applier, long dueBytes) {
+  /** Publishes the current state. The slot is written last, since readers detect changes by it. */
+  public void publish(Applier applier, long dueBytes) {
     checkpointDueBytes = dueBytes;
     version = applier.version(); // before the epoch, which marks it as current
     appliedEpoch = applier.appliedEpoch();

@@ -21,21 +21,6 @@ public final class ApplyQueue {
   /** Of entries that are read back from the disk, so much is in memory at a time. */
   public static final int READ_BACK_BYTES_MAX = 4 << 20;
 
-  /** A command of a session that was admitted before. Its bytes count as admitted. */
-  public record Retry(
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      ReplySink sink,
-      long tag,
-      long generation,
-      long deadlineNanos) {
-    public long admittedBytes() {
-      return (long) Slab.RECORD_HEADER_BYTES + payload.length;
-    }
-  }
-
   /** Something to do, in the order in which it came. */
   public sealed interface Task {
     record Apply(Entry entry, @Nullable Batch batch) implements Task {}
@@ -45,13 +30,30 @@ public final class ApplyQueue {
 
     record Install(SnapshotRef snapshot) implements Task {}
 
-    record Reads(List<ReadCall> calls, ReadCall.Terms terms) implements Task {}
+    /** A call that does not change the state. */
+    sealed interface Request extends Task {}
 
-    record Watch(EventQuestions.Asked question) implements Task {}
+    record Reads(List<ReadCall> calls, ReadCall.Terms terms) implements Request {}
 
-    record Repeat(Retry retry) implements Task {}
+    record Watch(EventQuestions.Asked question) implements Request {}
 
-    record TakeSnapshot(ReplySink sink, long tag) implements Task {}
+    /** A command of a session that was admitted before. Its bytes count as admitted. */
+    record Retry(
+        long session,
+        long sequence,
+        long acknowledgedBelow,
+        byte[] payload,
+        ReplySink sink,
+        long tag,
+        long generation,
+        long deadlineNanos)
+        implements Request {
+      public long admittedBytes() {
+        return (long) Slab.RECORD_HEADER_BYTES + payload.length;
+      }
+    }
+
+    record TakeSnapshot(ReplySink sink, long tag) implements Request {}
   }
 
   // Entries are bounded by the backlog limit of the loop, reads by their own queues and limit.
@@ -79,39 +81,9 @@ public final class ApplyQueue {
     tasks.add(new Task.Range(fromSlot, batches));
   }
 
-  /** Replaces the state machine's state. */
-  public void offerInstall(SnapshotRef snapshot) {
-    tasks.add(new Task.Install(snapshot));
-    wake();
-  }
-
-  /** Reads that may be served once {@code minSlot} is applied, and until the given time. */
-  public void offerReads(List<ReadCall> calls, long minSlot, long freshUntilNanos) {
-    tasks.add(new Task.Reads(calls, new ReadCall.Terms(minSlot, 0, freshUntilNanos)));
-    wake();
-  }
-
-  /** A read of the local state that includes {@code minIndex}. */
-  public void offerLocalRead(ReadCall call, long minIndex) {
-    tasks.add(new Task.Reads(List.of(call), new ReadCall.Terms(0, minIndex, ReadCall.EVER)));
-    wake();
-  }
-
-  /** A question for events. */
-  public void offerWatch(EventQuestions.Asked question) {
-    tasks.add(new Task.Watch(question));
-    wake();
-  }
-
-  /** A command of a session that was admitted before. */
-  public void offerRetry(Retry retry) {
-    tasks.add(new Task.Repeat(retry));
-    wake();
-  }
-
-  /** A snapshot now, for an operator. */
-  public void offerSnapshot(ReplySink sink, long tag) {
-    tasks.add(new Task.TakeSnapshot(sink, tag));
+  /** Queues a task that holds no entries, and wakes the apply loop. */
+  public void offer(Task task) {
+    tasks.add(task);
     wake();
   }
 

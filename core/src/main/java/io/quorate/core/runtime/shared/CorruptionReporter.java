@@ -6,7 +6,7 @@ import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.protocol.Event;
 
-/** Where damage goes that was met after the start: to a core that repairs it, or nowhere at all. */
+/** Reports log damage found after startup to the protocol, or halts if it cannot repair it. */
 public final class CorruptionReporter {
   private final LoopQueue loop;
   private final boolean repairs;

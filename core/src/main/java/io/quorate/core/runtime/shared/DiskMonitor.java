@@ -14,8 +14,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the room on the disks, and which commands are refused for the lack of it. The
- * log writer looks, everybody may ask.
+ * Tracks free disk space, and decides which commands are refused for lack of it. The log writer
+ * updates it; any thread may read it.
  *
  * <p>Commands are refused before the disk is full: what is left then lets the group elect leaders,
  * keep sessions alive, and log the deletions after which a snapshot fits again.
@@ -116,19 +116,7 @@ public final class DiskMonitor {
       return null;
     }
     boolean small =
-        switch (kind) {
-          case SESSION, PLAIN, UNDER_EPOCH ->
-              frees(Arrays.copyOfRange(payload, offset, offset + bytes));
-          case OPEN_SESSION,
-              CLOSE_SESSION,
-              KEEP_ALIVE,
-              EXPIRE_SESSIONS,
-              DIGEST,
-              CHECKPOINT,
-              TIMER,
-              EFFECT ->
-              true;
-        };
+        !kind.isUserCommand() || frees(Arrays.copyOfRange(payload, offset, offset + bytes));
     return small && logHere && !isNone() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
   }
 

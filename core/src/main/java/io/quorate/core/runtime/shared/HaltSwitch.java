@@ -3,6 +3,8 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.Role;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.Observer;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -51,6 +53,11 @@ public final class HaltSwitch {
   public String sentence() {
     return (aside() ? "the replica takes no part in its group: " : "the replica halted: ")
         + reason();
+  }
+
+  /** Returns the refusal for calls that were not started. Valid only once halted. */
+  public Refusal refusal() {
+    return Refusal.of(RefusalCode.HALTED, sentence());
   }
 
   public void halt(String why) {

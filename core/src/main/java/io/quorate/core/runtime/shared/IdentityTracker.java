@@ -2,12 +2,10 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -23,22 +21,15 @@ public final class IdentityTracker implements ReplySink {
 
   private final Membership members;
   private final Batcher batcher;
-  private final Admission admission;
   private final GroupIdentity candidate;
   private volatile IdentityRows rows = IdentityRows.NONE;
   private volatile boolean inFlight;
   private long retryNanos = Long.MIN_VALUE; // confined to the replica's loop
 
-  public IdentityTracker(Membership members, Batcher batcher, Admission admission) {
+  public IdentityTracker(Membership members, Batcher batcher) {
     this.members = members;
     this.batcher = batcher;
-    this.admission = admission;
     this.candidate = members.proposedIdentity();
-  }
-
-  /** Returns the group id as far as this replica knows it. */
-  public GroupIdentity current() {
-    return members.identity();
   }
 
   /** Takes the rows after an entry or a snapshot was applied. May wait for the disk. */
@@ -89,9 +80,11 @@ public final class IdentityTracker implements ReplySink {
   private synchronized void propose() {
     // Not the candidate: if a client closed the row, the group keeps the id that it had.
     byte[] payload = IdentityRows.proposal(members.proposedIdentity());
-    if (!inFlight && admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length)) {
-      inFlight = true;
-      batcher.append(CommandKind.OPEN_SESSION, 0, 0, 0, payload, 0, payload.length, this, 0);
+    if (!inFlight) {
+      inFlight = true; // set first, since another thread may refuse the proposal at once
+      if (!batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
+        inFlight = false;
+      }
     }
   }
 

@@ -2,13 +2,11 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.api.NodeId;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.runtime.RuntimeLimits;
 import org.jctools.queues.MessagePassingQueue;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
@@ -59,18 +57,15 @@ public final class LoopQueue {
     own.wake();
   }
 
-  /** A message of another replica; dropped when too many wait. Followed by {@link #wakeHere()}. */
-  public void receive(NodeId from, ProtocolMessage message) {
-    if (!messages.offer(new Event.Received(from, message))) {
-      metrics.messagesDropped().increment();
+  /** Queues a peer's message or disconnection, or drops it if too many wait. Does not wake. */
+  public void receive(Event event) {
+    if (!messages.offer(event)) {
+      countDropped();
     }
   }
 
-  /** The connection to another replica broke; what had come before is taken before. */
-  public void disconnected(NodeId from) {
-    if (!messages.offer(new Event.Disconnected(from))) {
-      metrics.messagesDropped().increment();
-    }
+  public void countDropped() {
+    metrics.messagesDropped().increment();
   }
 
   /** The answer of one of our own parts; never dropped. */

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the connections of a replica, and what its folder remembers, to what the log says of the
- * members: connections from the moment it says so, memory once that is committed.
+ * Follows the members in the log. It connects to them as soon as a change is logged, and stores
+ * them in the data directory once it is committed.
  */
 public final class MembershipTracker {
   private final Membership members;
@@ -30,7 +30,7 @@ public final class MembershipTracker {
   private volatile Configuration latest;
 
   /**
-   * Creates the watch.
+   * Creates the tracker.
    *
    * @param founders the voters until the log or the data directory names others
    */

@@ -46,8 +46,8 @@ public final class LogReader implements Actor {
   private final SnapshotLeases leases;
   private final HaltSwitch halt;
   private final LoopQueue loop;
-  private final CorruptionReporter desk;
-  private final SnapshotServer lending;
+  private final CorruptionReporter corruption;
+  private final SnapshotServer snapshotServer;
 
   /** The answer to a chunk that found no space: the snapshot begins anew, but not at once. */
   private Event.@Nullable SnapshotReceived postponed;
@@ -60,15 +60,15 @@ public final class LogReader implements Actor {
       SnapshotLeases leases,
       HaltSwitch halt,
       LoopQueue loop,
-      CorruptionReporter desk,
-      SnapshotServer lending) {
+      CorruptionReporter corruption,
+      SnapshotServer snapshotServer) {
     this.log = log;
     this.snapshots = snapshots;
     this.leases = leases;
     this.halt = halt;
     this.loop = loop;
-    this.desk = desk;
-    this.lending = lending;
+    this.corruption = corruption;
+    this.snapshotServer = snapshotServer;
   }
 
   public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {
@@ -86,7 +86,7 @@ public final class LogReader implements Actor {
   @Override
   public long turn(Now now) {
     if (halt.halted()) {
-      lending.refuseEverything();
+      snapshotServer.refuseEverything();
       return Long.MAX_VALUE;
     }
     Event.SnapshotReceived late = postponed;
@@ -98,7 +98,7 @@ public final class LogReader implements Actor {
     if (request != null) {
       serve(request, now);
     }
-    if (lending.turn(now) || !queue.isEmpty()) {
+    if (snapshotServer.turn(now) || !queue.isEmpty()) {
       return now.monotonicNanos();
     }
     return postponed == null ? Long.MAX_VALUE : postponedUntilNanos;
@@ -140,7 +140,7 @@ public final class LogReader implements Actor {
     try {
       return log.read(load.fromSlot, load.throughSlot, load.bytesMax);
     } catch (DamagedEntries damage) {
-      desk.report(damage);
+      corruption.report(damage);
       return damage.before();
     }
   }

@@ -26,7 +26,7 @@ public final class LogScrubber implements Actor {
 
   private final LogStore log;
   private final Supplier<ReplicaStatus> status;
-  private final CorruptionReporter desk;
+  private final CorruptionReporter corruption;
   private final HaltSwitch halt;
   private final ConsensusMetrics metrics;
   private final long everyNanos;
@@ -38,13 +38,13 @@ public final class LogScrubber implements Actor {
   public LogScrubber(
       LogStore log,
       Supplier<ReplicaStatus> status,
-      CorruptionReporter desk,
+      CorruptionReporter corruption,
       HaltSwitch halt,
       ConsensusMetrics metrics,
       Duration every) {
     this.log = log;
     this.status = status;
-    this.desk = desk;
+    this.corruption = corruption;
     this.halt = halt;
     this.metrics = metrics;
     this.everyNanos = every.toNanos();
@@ -84,7 +84,7 @@ public final class LogScrubber implements Actor {
     try {
       entries = log.read(next, through, BYTES_A_TURN_MAX);
     } catch (DamagedEntries damage) {
-      desk.report(damage);
+      corruption.report(damage);
       next = damage.slots().getLast().slot() + 1;
       return;
     }

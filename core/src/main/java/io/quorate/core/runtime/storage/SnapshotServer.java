@@ -11,14 +11,15 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.snapshot.SnapshotLoan;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends snapshots to clients, who keep them elsewhere as backups. Any thread may ask; the one that
- * reads for replicas that lag answers, since disks are slow.
+ * Serves snapshots to clients that take backups. Any thread may ask. The log reader answers,
+ * because it may wait for the disk.
  */
 public final class SnapshotServer {
   private static final int WAITING_MAX = 256;
@@ -54,10 +55,11 @@ public final class SnapshotServer {
     }
     ActorHost.Handle own = reader;
     if (!taken) {
-      refuse(
-          new Asked(query, sink, tag),
+      Replies.refuse(
+          sink,
+          tag,
           halt.halted()
-              ? Refusal.of(RefusalCode.HALTED, halt.sentence())
+              ? halt.refusal()
               : Refusal.of(RefusalCode.OVERLOADED, "too many fetch snapshots from this replica"));
     } else if (own != null) {
       own.wake();
@@ -77,13 +79,16 @@ public final class SnapshotServer {
     try {
       byte[] answer = answer(asked.query, now);
       if (answer.length == 0) {
-        refuse(asked, Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer here"));
+        Replies.refuse(
+            asked.sink,
+            asked.tag,
+            Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer here"));
       } else {
-        asked.sink.done(asked.tag, 0, 0, answer);
-        asked.sink.flush();
+        Replies.done(asked.sink, asked.tag, 0, 0, answer);
       }
     } catch (StorageFault e) { // the replica can do without this snapshot, and has left it out
-      refuse(asked, Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
+      Replies.refuse(
+          asked.sink, asked.tag, Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
     }
     synchronized (this) {
       return !waiting.isEmpty();
@@ -109,15 +114,10 @@ public final class SnapshotServer {
     return snapshots.readChunk(wanted, query.offset(), most);
   }
 
-  private static void refuse(Asked asked, Refusal why) {
-    asked.sink.refused(asked.tag, why);
-    asked.sink.flush();
-  }
-
   /** Answers whoever waits; once the replica is halted. */
   public void refuseEverything() {
     for (Asked asked = next(); asked != null; asked = next()) {
-      refuse(asked, Refusal.of(RefusalCode.HALTED, halt.sentence()));
+      Replies.refuse(asked.sink, asked.tag, halt.refusal());
     }
   }
 }

@@ -13,7 +13,6 @@ import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.Observer;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.HaltSwitch;
@@ -52,7 +51,7 @@ final class ResultVerifierTest {
         1,
         applier.history(),
         () -> LEADER,
-        new HaltSwitch(new SilentObserver(), (role, why) -> {}),
+        new HaltSwitch(new Observer() {}, (role, why) -> {}),
         () -> wakeUps++);
   }
 
@@ -119,22 +118,5 @@ final class ResultVerifierTest {
     public void replace(byte[] bytes) {
       content = bytes;
     }
-  }
-
-  private static final class SilentObserver implements Observer {
-    @Override
-    public void onRole(RoleChange change) {}
-
-    @Override
-    public void onCommit(long slot) {}
-
-    @Override
-    public void onApplied(Entry entry) {}
-
-    @Override
-    public void onTrace(Trace trace) {}
-
-    @Override
-    public void onHalt(String reason) {}
   }
 }

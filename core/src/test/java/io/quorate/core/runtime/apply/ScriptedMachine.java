@@ -11,10 +11,10 @@ import io.quorate.core.session.SessionLimits;
 import java.io.InputStream;
 
 /** A state machine that runs the test's code inside each command. */
-final class ScriptedMachine implements StateMachine {
+public final class ScriptedMachine implements StateMachine {
   Runnable duringApply = () -> {};
 
-  Applier newApplier() {
+  public Applier newApplier() {
     return new Applier(GroupId.of("orders"), this, new SessionLimits(8, 8, 10_000, 100));
   }
 

@@ -4,11 +4,14 @@ package io.quorate.core.runtime.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +36,9 @@ class WaitingCallsTest {
 
   @Test
   void anAdminRequestInProgressIsIndeterminateWhenTheReplicaHalts() {
-    WaitingCalls calls = new WaitingCalls(new ApplyQueue(), Duration.ofSeconds(1));
+    ConsensusMetrics metrics = new ConsensusMetrics();
+    LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, metrics);
+    WaitingCalls calls = new WaitingCalls(queue, new ApplyQueue(), Duration.ofSeconds(1), metrics);
     Refusals sink = new Refusals(new ArrayList<>());
     calls.add(new AdminCall(new AdminCommand.TransferLeadership(null), sink, 1));
 

@@ -4,9 +4,6 @@ package io.quorate.core.runtime.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.core.log.Entry;
-import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.Observer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,17 +40,6 @@ final class HaltSwitchTest {
   }
 
   private final class Listening implements Observer {
-    @Override
-    public void onRole(RoleChange change) {}
-
-    @Override
-    public void onCommit(long slot) {}
-
-    @Override
-    public void onApplied(Entry entry) {}
-
-    @Override
-    public void onTrace(Trace trace) {}
 
     @Override
     public void onHalt(String reason) {

@@ -5,7 +5,6 @@ package io.quorate.core.runtime.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.batch.Admission;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
@@ -24,8 +23,7 @@ final class IdentityTrackerTest {
     GroupIdentity id = GroupIdentity.of(100);
     Batcher batcher = new Batcher(1 << 10, 10);
     IdentityTracker tracker =
-        new IdentityTracker(
-            Membership.unknown(NodeId.of("n1"), 200), batcher, new Admission(1 << 10));
+        new IdentityTracker(Membership.unknown(NodeId.of("n1"), 200), batcher);
     tracker.applied(new IdentityRows(id, List.of(id), List.of(1L)));
 
     tracker.applied(IdentityRows.NONE);

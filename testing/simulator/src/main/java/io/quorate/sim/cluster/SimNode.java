@@ -21,6 +21,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.replica.ReplicaStorage;
 import io.quorate.core.verify.PeerCodec;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
@@ -222,13 +223,16 @@ public final class SimNode implements VirtualHost.Machine {
             new Seat(cluster.group(), id, founders, id + ":1", own.child("core")),
             new ObservedBackend(cluster.backend(), watching, made -> core = made),
             machine,
-            new SimLogStore(
-                disk,
-                ownPower,
-                own.child("disk"),
-                (write, discarded) -> cluster.oracle().onDurable(id, write, discarded)),
-            new SimSnapshotStore(disk, ownPower),
-            openStore(ownPower),
+            new ReplicaStorage(
+                new SimLogStore(
+                    disk,
+                    ownPower,
+                    own.child("disk"),
+                    (write, discarded) -> cluster.oracle().onDurable(id, write, discarded)),
+                new SimSnapshotStore(disk, ownPower),
+                openStore(ownPower),
+                ownMembers,
+                disk.results()),
             ownTransport,
             clock,
             ownHost,
@@ -236,11 +240,9 @@ public final class SimNode implements VirtualHost.Machine {
             cluster.options().sessionLimits(),
             new ConsensusMetrics(),
             new HaltWatch(this, world, cluster.oracle()),
-            ownMembers,
             effects(ownPower),
             null,
-            applyOptions,
-            disk.results());
+            applyOptions);
     try {
       replica = Replica.start(parts);
       connect(incarnation);

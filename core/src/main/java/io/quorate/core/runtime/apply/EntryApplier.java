@@ -1,0 +1,116 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Batch;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.IdentityTracker;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies one entry or snapshot, and notifies the parts that follow the applied state. Confined to
+ * the apply loop.
+ */
+public final class EntryApplier {
+  private final Applier applier;
+  private final ApplyGuard guard;
+  private final ReplyBuffer replies;
+  private final SnapshotManager snapshots;
+  private final ApplyProgress progress;
+  private final MembershipTracker group;
+  private final IdentityTracker identity;
+  private final ConsensusMetrics metrics;
+  private final Observer observer;
+  private final @Nullable ApplyTraces traces;
+  private final Runnable onEffects;
+
+  public EntryApplier(
+      Applier applier,
+      ApplyGuard guard,
+      ReplyBuffer replies,
+      SnapshotManager snapshots,
+      ApplyProgress progress,
+      MembershipTracker group,
+      IdentityTracker identity,
+      ConsensusMetrics metrics,
+      Observer observer,
+      @Nullable ApplyTraces traces,
+      Runnable onEffects) {
+    this.applier = applier;
+    this.guard = guard;
+    this.replies = replies;
+    this.snapshots = snapshots;
+    this.progress = progress;
+    this.group = group;
+    this.identity = identity;
+    this.metrics = metrics;
+    this.observer = observer;
+    this.traces = traces;
+    this.onEffects = onEffects;
+  }
+
+  /**
+   * Skips a slot that an installed snapshot covers, and returns true if it did. Such a slot has
+   * callers only if its entry waited behind a damaged one.
+   */
+  boolean skipIfCovered(long slot, @Nullable Batch batch) {
+    boolean covered = slot <= applier.appliedSlot();
+    if (covered && batch != null) {
+      replies.refuseCovered(batch);
+    }
+    return covered;
+  }
+
+  void apply(Entry entry, @Nullable Batch batch, Now now) {
+    if (skipIfCovered(entry.slot(), batch)) {
+      return;
+    }
+    Applier.Witness witness = traces == null ? null : traces.of(entry, batch);
+    if (batch == null) {
+      applier.apply(entry, null, witness);
+    } else {
+      replies.begin(batch);
+      applier.apply(entry, replies, witness);
+      replies.end(batch);
+    }
+    guard.applied(entry);
+    metrics.commandsApplied().add(entry.count());
+    observer.onApplied(entry, applier.outbox());
+    group.applied(entry);
+    identity.applied(applier.identity());
+    snapshots.applied(entry, now);
+  }
+
+  /** Installs a snapshot, or returns false if the state already includes it. */
+  boolean install(SnapshotRef snapshot) {
+    if (snapshot.slot() <= applier.appliedSlot()) {
+      return false;
+    }
+    snapshots.install(snapshot);
+    guard.installed();
+    group.installed(snapshot);
+    identity.applied(applier.identity());
+    return true;
+  }
+
+  /** Publishes the progress of a turn to the other threads. */
+  void publish(LoopQueue loop) {
+    if (applier.appliedSlot() != progress.appliedSlot()) {
+      long effectsBefore = progress.effectChanges();
+      progress.publish(applier, snapshots.checkpointDueBytes());
+      guard.progressed();
+      loop.onApplied();
+      if (progress.effectChanges() != effectsBefore) {
+        onEffects.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.StateNotSaved;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.snapshot.SnapshotLoan;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** Decides when to capture a snapshot, and installs received ones. Confined to the apply loop. */
+public final class SnapshotManager {
+  private static final long PAUSE_MIN_NANOS = 2_000_000_000;
+  private static final long PAUSE_MAX_NANOS = 120_000_000_000L;
+
+  /** The least amount of log that justifies a snapshot on a full disk. */
+  private static final long WORTH_BYTES = 256 << 10;
+
+  private final Applier applier;
+  private final SnapshotStore store;
+  private final SnapshotWriter writer;
+  private final DiskMonitor disk;
+  private final long everyBytes;
+  private final Backend.Needs needs;
+  private long againNanos = Long.MIN_VALUE;
+  private long pauseNanos = PAUSE_MIN_NANOS;
+
+  // Applied since the last snapshot.
+  private long bytes;
+  private long slots;
+
+  public SnapshotManager(
+      Applier applier,
+      SnapshotStore store,
+      SnapshotWriter writer,
+      DiskMonitor disk,
+      long everyBytes,
+      Backend.Needs needs) {
+    this.applier = applier;
+    this.store = store;
+    this.writer = writer;
+    this.disk = disk;
+    this.everyBytes = everyBytes;
+    this.needs = needs;
+  }
+
+  /** Counts an applied entry, and captures a snapshot if the entry is a checkpoint. */
+  void applied(Entry entry, Now now) {
+    slots++;
+    // Internal commands do not count towards a checkpoint, or a group would never become idle.
+    if (!needs.checkpointsInLog() || !applier.wasChore()) {
+      bytes += entry.sizeBytes();
+    }
+    if (needs.checkpointsInLog() && applier.asksForCheckpoint()) {
+      restart(); // even if this replica skips the checkpoint because its writer is busy
+      take(now, Replies.IGNORED, 0);
+    }
+  }
+
+  /** Returns the bytes applied if they are enough for the next checkpoint, otherwise 0. */
+  long checkpointDueBytes() {
+    return needs.checkpointsInLog() && bytes >= everyBytes ? bytes : 0;
+  }
+
+  /** Captures a snapshot if one is due, and returns when one may be due without further log. */
+  long turn(Now now) {
+    boolean lowSpace = !disk.isEnough();
+    boolean failed = disk.lacksSnapshot();
+    boolean due =
+        !needs.checkpointsInLog() && (bytes >= everyBytes || slots >= needs.snapshotEverySlots());
+    if (!writer.busy() && (due || isRetryDue(lowSpace, failed, now))) {
+      take(now, Replies.IGNORED, 0);
+    }
+    return isWorthwhile(lowSpace, failed)
+        ? Math.max(againNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
+        : Long.MAX_VALUE;
+  }
+
+  /**
+   * On a full disk a snapshot frees the log. One that does not fit is retried with growing pauses,
+   * since deletions make it smaller.
+   */
+  private boolean isRetryDue(boolean lowSpace, boolean failed, Now now) {
+    if (!lowSpace && !failed) {
+      pauseNanos = PAUSE_MIN_NANOS;
+    }
+    if (!isWorthwhile(lowSpace, failed) || now.monotonicNanos() < againNanos) {
+      return false;
+    }
+    againNanos = now.monotonicNanos() + pauseNanos;
+    pauseNanos = Math.min(PAUSE_MAX_NANOS, 2 * pauseNanos);
+    return true;
+  }
+
+  private boolean isWorthwhile(boolean lowSpace, boolean failed) {
+    return failed || (lowSpace && bytes >= WORTH_BYTES);
+  }
+
+  void take(Now now, ReplySink sink, long tag) {
+    if (writer.busy()) {
+      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotLoan.UNDER_WAY));
+    } else if (applier.appliedSlot() == 0) {
+      Replies.refuse(sink, tag, Refusal.of(RefusalCode.NOT_READY, "nothing was applied here yet"));
+    } else {
+      restart();
+      try {
+        writer.offer(applier.capture(), now, sink, tag);
+      } catch (StateNotSaved e) {
+        writer.refuse(e, sink, tag);
+      }
+    }
+  }
+
+  void install(SnapshotRef snapshot) {
+    try (InputStream in = store.open(snapshot)) {
+      applier.restore(snapshot, in);
+    } catch (IOException e) {
+      throw new StorageFault("cannot install " + snapshot + ": " + e.getMessage(), e);
+    }
+    restart();
+  }
+
+  private void restart() {
+    bytes = 0;
+    slots = 0;
+  }
+}

@@ -1,0 +1,177 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.batch.Batch;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogView;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ApplyQueue.Task;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves batches from the batcher through the protocol to the apply loop, and refuses those that do
+ * not get there. Confined to the replica loop.
+ */
+public final class CommitPipeline {
+  private record Waiting(long slot, Batch batch) {}
+
+  private final Batcher batcher;
+  private final ApplyQueue apply;
+  private final long backlogBytesMax;
+  private final ConsensusMetrics metrics;
+
+  /** Batches that this replica proposed and has not passed to the apply loop, in slot order. */
+  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  // The last slot committed, and the last one passed to the apply loop: fed ≤ committed.
+  private long committed;
+  private long fed;
+
+  public CommitPipeline(
+      Batcher batcher,
+      ApplyQueue apply,
+      long appliedSlot,
+      long backlogBytesMax,
+      ConsensusMetrics metrics) {
+    this.batcher = batcher;
+    this.apply = apply;
+    this.backlogBytesMax = backlogBytesMax;
+    this.metrics = metrics;
+    this.committed = appliedSlot;
+    this.fed = appliedSlot;
+  }
+
+  boolean isBacklogged() {
+    return apply.backlogBytes() > backlogBytesMax;
+  }
+
+  /** Returns true if committed entries wait for the apply loop's backlog to shrink. */
+  boolean feedPending() {
+    return fed < committed;
+  }
+
+  /** Reports the waiting commands to the core and, unless paused, submits as many as it accepts. */
+  void propose(boolean paused, ReplicaCore core, Now now, Effects out) {
+    core.gathered(batcher.commands());
+    while (!paused && !core.saturated(batcher.hasFull(), now)) {
+      Batch batch = batcher.cut();
+      if (batch == null) {
+        break;
+      }
+      batch.propose(now.monotonicNanos());
+      metrics.queueTimes().add(batch.proposedNanos() - batch.openedNanos(), batch.count());
+      core.step(new Event.Submitted(batch), now, out);
+    }
+  }
+
+  void proposed(long slot, Batch batch) {
+    metrics.batchesProposed().increment();
+    Waiting last = waiting.peekLast();
+    Check.that(last == null || last.slot < slot, "slot %s was proposed already", slot);
+    waiting.add(new Waiting(slot, batch));
+  }
+
+  void commit(long slot) {
+    Check.that(slot >= committed, "commit goes back from %s to %s", committed, slot);
+    committed = slot;
+  }
+
+  /** Passes committed entries to the apply loop until its backlog is full. */
+  void feed(LogView log) {
+    boolean offered = false;
+    while (fed < committed && !isBacklogged()) {
+      long slot = fed + 1;
+      Entry entry = log.get(slot);
+      if (entry != null) {
+        apply.offerEntry(entry, take(slot));
+        fed = slot;
+      } else {
+        // The entry is no longer in memory, so it is durable. The apply loop reads it from disk.
+        long through = Math.min(committed, log.firstSlot() - 1);
+        Check.that(through >= slot, "committed slot %s is neither in memory nor on disk", slot);
+        @Nullable Batch[] batches = new @Nullable Batch[(int) Math.min(through - slot + 1, 1024)];
+        for (int i = 0; i < batches.length; i++) {
+          batches[i] = take(slot + i);
+        }
+        apply.offerRange(slot, batches);
+        fed = slot + batches.length - 1;
+      }
+      offered = true;
+    }
+    if (offered) {
+      apply.wake();
+    }
+  }
+
+  private @Nullable Batch take(long slot) {
+    Waiting first = waiting.peekFirst();
+    if (first == null || first.slot > slot) {
+      return null;
+    }
+    Check.that(first.slot == slot, "slot %s was passed over, now at %s", first.slot, slot);
+    waiting.removeFirst();
+    return first.batch;
+  }
+
+  void install(SnapshotRef snapshot) {
+    // A snapshot below the fed slot replaces entries that wait for repair. The apply loop ignores
+    // it if it has got past them in the meantime.
+    fed = Math.max(fed, snapshot.slot());
+    committed = Math.max(committed, fed);
+    metrics.snapshotsInstalled().increment();
+    apply.offer(new Task.Install(snapshot));
+  }
+
+  /** Ensures that retries are logged again, since admitted commands may have been lost. */
+  void forgetAdmitted() {
+    batcher.forgetAdmitted();
+  }
+
+  void reject(Batch batch, Refusal why) {
+    forgetAdmitted(); // before its callers learn of it and retry
+    metrics.commandsRefused().add(batch.count());
+    batcher.refuse(batch, why);
+  }
+
+  void rejectUnproposed(Refusal why) {
+    for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
+      reject(batch, why);
+    }
+  }
+
+  void notCommitted(long fromSlot, Refusal why) {
+    Check.that(fromSlot > committed, "slot %s is committed, to %s", fromSlot, committed);
+    forgetAdmitted();
+    while (!waiting.isEmpty() && waiting.getLast().slot >= fromSlot) {
+      batcher.refuse(waiting.removeLast().batch, why);
+    }
+  }
+
+  /** Ends all proposed batches. This replica will not learn whether they are applied. */
+  void abandonProposed(@Nullable NodeId leader, String reason) {
+    Refusal why = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
+    for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+      batcher.refuse(next.batch, why);
+    }
+  }
+
+  void refuseAll(Refusal halted) {
+    abandonProposed(null, halted.text());
+    for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
+      batcher.refuse(batch, halted);
+    }
+  }
+}

@@ -1,0 +1,191 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Slab;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.outbox.Outbox;
+import io.quorate.core.port.Clock;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.runtime.loop.ReplicaLoop;
+import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.IdentityTracker;
+import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.session.IdentityRows;
+import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.VersionRows;
+import io.quorate.core.version.UpgradeRequest;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses commands that cannot succeed, and adds the others to a batch. Thread-safe. */
+final class CommandHandler {
+  private final ReplicaHealth health;
+  private final ReplicaLoop loop;
+  private final Batcher batcher;
+  private final ApplyQueue apply;
+  private final ApplyProgress progress;
+  private final IdentityTracker identity;
+  private final VersionManager versions;
+  private final DiskMonitor disk;
+  private final RuntimeLimits limits;
+  private final ConsensusMetrics metrics;
+  private final Clock clock;
+
+  CommandHandler(
+      ReplicaHealth health,
+      ReplicaLoop loop,
+      Batcher batcher,
+      ApplyQueue apply,
+      ApplyProgress progress,
+      IdentityTracker identity,
+      VersionManager versions,
+      DiskMonitor disk,
+      RuntimeLimits limits,
+      ConsensusMetrics metrics,
+      Clock clock) {
+    this.health = health;
+    this.loop = loop;
+    this.batcher = batcher;
+    this.apply = apply;
+    this.progress = progress;
+    this.identity = identity;
+    this.versions = versions;
+    this.disk = disk;
+    this.limits = limits;
+    this.metrics = metrics;
+    this.clock = clock;
+  }
+
+  /** Returns true if the command was admitted, and false if it was answered at once. */
+  boolean submit(
+      GroupIdentity openedIn,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int bytes,
+      ReplySink sink,
+      long tag) {
+    Refusal refusal = refusalOf(kind, sequence, bytes);
+    if (refusal == null && kind.usesSession()) {
+      refusal = identity.check(openedIn, session);
+    }
+    if (kind == CommandKind.OPEN_SESSION
+        && (IdentityRows.isProposal(payload, offset, bytes)
+            || VersionRows.isProposal(payload, offset, bytes))) {
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved: use a random one");
+    }
+    if (kind == CommandKind.DIGEST) {
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "only replicas log their results");
+    }
+    if (refusal == null && kind.isUserCommand()) {
+      byte[] command = Arrays.copyOfRange(payload, offset, offset + bytes);
+      refusal = versions.validate(command, loop.role());
+    }
+    if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
+      // Not logged, since a group without effects may have replicas that do not support them.
+      Replies.done(sink, tag, 0, 0, Outbox.noSuchEffect());
+      return false;
+    }
+    if (refusal == null) {
+      refusal = disk.refusalOf(kind, payload, offset, bytes);
+    }
+    long admitted = (long) Slab.RECORD_HEADER_BYTES + bytes;
+    if (refusal == null && !batcher.admission().tryAdmit(admitted)) {
+      refusal =
+          Refusal.of(
+              RefusalCode.OVERLOADED,
+              "the replica holds "
+                  + batcher.admission().bytesMax()
+                  + " bytes of unanswered commands, as many as limits.in-flight allows");
+    }
+    if (refusal != null) {
+      metrics.commandsRefused().increment();
+      Replies.refuse(sink, tag, refusal);
+      return false;
+    }
+    if (kind == CommandKind.SESSION) {
+      long repeated =
+          batcher.appendUnlessRepeated(
+              session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+      if (repeated != 0) {
+        byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
+        long deadline = clock.now().monotonicNanos() + limits.readTimeout().toNanos();
+        apply.offer(
+            new Retry(session, sequence, acknowledgedBelow, copy, sink, tag, repeated, deadline));
+      }
+    } else if (kind == CommandKind.OPEN_SESSION) {
+      open(payload, offset, bytes, sink, tag);
+    } else {
+      batcher.append(kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+    }
+    return true;
+  }
+
+  void upgrade(UpgradeRequest request, ReplySink sink, long tag) {
+    versions.upgrade(request, loop.role(), sink, tag);
+  }
+
+  private void open(byte[] payload, int offset, int bytes, ReplySink sink, long tag) {
+    byte[] request = payload;
+    int from = offset;
+    if (OpenSession.leavesExpiryOpen(payload, offset, bytes)) {
+      // The default is logged, so that all replicas apply the same value.
+      request = OpenSession.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
+      from = 0;
+    }
+    identity.proposeIfMissing();
+    batcher.append(CommandKind.OPEN_SESSION, 0, 0, 0, request, from, bytes, sink, tag);
+  }
+
+  private @Nullable Refusal refusalOf(CommandKind kind, long sequence, int bytes) {
+    Refusal halted = health.halted();
+    if (halted != null) {
+      return halted;
+    }
+    if (bytes > limits.commandBytesMax()) {
+      return Refusal.of(
+          RefusalCode.TOO_LARGE,
+          "a command of "
+              + bytes
+              + " bytes is over limits.command = "
+              + limits.commandBytesMax()
+              + " bytes; split it or raise the limit on all nodes");
+    }
+    if (kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax()) {
+      return Refusal.of(
+          RefusalCode.SESSION_LIMIT,
+          "the group holds "
+              + limits.sessionsMax()
+              + " sessions, as many as sessions.max allows: close some, let them expire, or raise"
+              + " sessions.max on all nodes");
+    }
+    RoleChange role = loop.role();
+    if (role.role() != Role.LEADER) {
+      if (loop.awaitsLeader() && kind != CommandKind.UNDER_EPOCH) {
+        return null;
+      }
+      return Refusal.notLeader(role.leader());
+    }
+    if (kind == CommandKind.UNDER_EPOCH && role.epoch() != sequence) {
+      return Refusal.of(RefusalCode.EPOCH_OVER, Applier.epochOver(sequence, role.epoch()));
+    }
+    return health.unavailable();
+  }
+}

@@ -1,0 +1,98 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.group.Announcement;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.runtime.apply.ResultVerifier;
+import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.verify.VerifyMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the handshakes and messages of peers, on the transport's threads. */
+final class PeerListener implements Transport.Listener {
+  private final NodeId self;
+  private final Membership members;
+  private final VersionManager versions;
+  private final ResultVerifier verifier;
+  private final LoopQueue queue;
+  private final Runnable onHandshake;
+
+  PeerListener(
+      NodeId self,
+      Membership members,
+      VersionManager versions,
+      ResultVerifier verifier,
+      LoopQueue queue,
+      Runnable onHandshake) {
+    this.self = self;
+    this.members = members;
+    this.versions = versions;
+    this.verifier = verifier;
+    this.queue = queue;
+    this.onHandshake = onHandshake;
+  }
+
+  @Override
+  public void onMessage(NodeId from, ProtocolMessage message) {
+    versions.peers().heard(from);
+    if (message instanceof VerifyMessage verification) {
+      verifier.receive(from, verification);
+    } else {
+      queue.receive(new Event.Received(from, message));
+    }
+  }
+
+  @Override
+  public void flush() {
+    queue.wakeHere();
+  }
+
+  @Override
+  public Greeting greeting(NodeId to) {
+    return members.greeting(to).with(new Announcement(versions.version(), verifier.isEnabled()));
+  }
+
+  @Override
+  public @Nullable String meet(NodeId from, Greeting theirs) {
+    return afterHandshake(from, theirs, members.meet(from, theirs));
+  }
+
+  @Override
+  public @Nullable String meetCaller(NodeId from, Greeting theirs) {
+    return afterHandshake(from, theirs, members.meetCaller(from, theirs));
+  }
+
+  private @Nullable String afterHandshake(NodeId from, Greeting theirs, @Nullable String refused) {
+    onHandshake.run();
+    // A restarted S3 replica connects to itself if the store still names it as the leader.
+    if (refused == null && !from.equals(self)) {
+      versions.peers().connected(from, theirs.stateMachine().version());
+      verifier.connected(from, theirs.stateMachine().verifiesResults());
+      if (versions.canUpgrade()) {
+        queue.wake();
+      }
+    }
+    return refused;
+  }
+
+  @Override
+  public void lost(NodeId from) {
+    if (!from.equals(self)) {
+      versions.peers().disconnected(from);
+    }
+    verifier.disconnected(from);
+    queue.receive(new Event.Disconnected(from));
+  }
+
+  @Override
+  public void parted(NodeId from) {
+    members.parted(from);
+  }
+}

@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.snapshot.SnapshotMismatch;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable state of a replica, and its recovery at startup.
+ *
+ * @param objects {@link ObjectStore#NONE} for backends that need none
+ * @param members the replica's record of its group
+ * @param results keeps hashes of results for the next start; null if there is no such file
+ */
+public record ReplicaStorage(
+    LogStore log,
+    SnapshotStore snapshots,
+    ObjectStore objects,
+    Membership members,
+    @Nullable SmallFile results) {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaStorage.class);
+
+  /** Restores the newest snapshot that can be read; an older one serves if the log reaches it. */
+  @Nullable SnapshotRef restoreNewest(Applier applier) {
+    List<SnapshotRef> complete = snapshots.found();
+    StorageFault first = null;
+    for (int i = complete.size() - 1; i >= 0; i--) {
+      SnapshotRef snapshot = complete.get(i);
+      try (InputStream in = snapshots.open(snapshot)) {
+        applier.restore(snapshot, in);
+        // list() verifies the other snapshots now, so that a running replica need not wait for it.
+        LOG.debug("{} restored, of {} sound ones", snapshot, snapshots.list().size());
+        return snapshot;
+      } catch (SnapshotMismatch e) {
+        // The release, group or state machine is wrong, so older snapshots would fail too.
+        throw new StorageFault(snapshot + ": " + e.getMessage(), e);
+      } catch (IOException | StorageFault e) {
+        LOG.warn("cannot restore {}: {}", snapshot, e.getMessage());
+        if (first == null) {
+          first = new StorageFault("cannot restore " + snapshot + ": " + e.getMessage(), e);
+        }
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+    return null;
+  }
+
+  /** Recovers the log, and checks that it continues the restored snapshot. */
+  DurableState recoverLog(Backend backend, @Nullable SnapshotRef restored, long tailBytesMax) {
+    DurableState durable = log.recover(restored, tailBytesMax);
+    if (!durable.faulty().isEmpty() && !backend.repairs()) {
+      throw new StorageFault(
+          "the log is damaged at slot "
+              + durable.faulty().getFirst().slot()
+              + ", and the backend "
+              + backend.name()
+              + " does not repair it; keep the directory and leave this replica stopped, the group"
+              + " goes on while a majority of all its members runs. See 'A replica whose files are"
+              + " lost or damaged' in docs/operating.md");
+    }
+    long reached = restored == null ? 0 : restored.slot();
+    if (durable.base().slot() > reached) {
+      throw new StorageFault(
+          "the log begins after slot "
+              + durable.base().slot()
+              + ", but the newest snapshot that can be read reaches only slot "
+              + reached
+              + "; restore the snapshots of this replica from where they went");
+    }
+    return durable;
+  }
+
+  void close() {
+    objects.close();
+    snapshots.close();
+    log.close();
+  }
+}

@@ -1,0 +1,78 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.runtime.apply.ResultFile;
+import io.quorate.core.runtime.apply.ResultVerifier;
+import io.quorate.core.runtime.apply.ScriptedMachine;
+import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.verify.TestRun;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A restarted S3 replica connects to itself if the store still names it as the leader. */
+final class SelfConnectionTest {
+  private static final NodeId SELF = NodeId.of("n1");
+
+  private final ScriptedMachine machine = new ScriptedMachine();
+  private final Applier applier = machine.newApplier();
+  private final Membership members = Membership.unknown(SELF, 1);
+  private final MembershipTracker group = new MembershipTracker(members, null, List.of(SELF));
+  private final VersionManager versions =
+      new VersionManager(
+          SELF, machine, true, true, group, new ApplyProgress(applier), new Batcher(1024, 1));
+  private final List<NodeId> asked = new ArrayList<>();
+  private final ResultVerifier verifier =
+      new ResultVerifier(
+          new ResultVerifier.Setup(
+              SELF,
+              true,
+              true,
+              new ResultFile(null),
+              group::latest,
+              (peer, any) -> asked.add(peer)),
+          1,
+          applier.history(),
+          () -> new RoleChange(Role.LEADER, 1, SELF, "elected"),
+          new HaltSwitch(new Observer() {}, (role, why) -> {}),
+          () -> {});
+  private final LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
+  private final PeerListener listener =
+      new PeerListener(SELF, members, versions, verifier, queue, () -> {});
+
+  @Test
+  void aReplicaIsNotItsOwnWitness() {
+    assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
+    applier.apply(new TestRun().apply(0), null);
+    assertThat(verifier.allows(1)).isFalse();
+
+    verifier.turn(new Now(0, 0));
+
+    assertThat(asked).isEmpty();
+    assertThat(verifier.verifiedIndex()).isEqualTo(1);
+  }
+
+  @Test
+  void itsOwnVersionOutlivesTheConnection() {
+    assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
+    listener.lost(SELF);
+    assertThat(versions.peers().supportedByAll(List.of(SELF))).isEqualTo(1);
+  }
+}
