@@ -460,7 +460,7 @@ class LogClientTest {
   @Test
   void noMoreBytesLeaveThanMayBeOnTheirWay() {
     Session session = open(7);
-    byte[] third = new byte[(int) ClientSession.SENT_BYTES_MAX / 3];
+    byte[] third = new byte[(int) SendWindow.SENT_BYTES_MAX / 3];
     for (int i = 0; i < 6; i++) {
       session.submit(third);
     }
@@ -480,7 +480,7 @@ class LogClientTest {
   @Test
   void aCommandLargerThanWhatMayBeOnItsWayLeavesAlone() {
     Session session = open(7);
-    session.submit(new byte[(int) ClientSession.SENT_BYTES_MAX + 1]);
+    session.submit(new byte[(int) SendWindow.SENT_BYTES_MAX + 1]);
     session.submit(bytes("b"));
     replicas.at("n1").takeOne().done("");
     assertThat(replicas.at("n1").takeOne().payload()).isEqualTo("b");

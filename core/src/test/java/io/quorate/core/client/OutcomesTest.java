@@ -156,7 +156,7 @@ class OutcomesTest {
   @Test
   void anUnsentCommandOfAnExpiredSessionIsNotApplied() {
     Session session = open();
-    session.submit(new byte[(int) ClientSession.SENT_BYTES_MAX]);
+    session.submit(new byte[(int) SendWindow.SENT_BYTES_MAX]);
     CompletableFuture<Receipt> unsent = session.submit(COMMAND);
     replicas.at("n1").takeOne().refuse(RefusalCode.SESSION_EXPIRED, null);
     assertThat(unsent.exceptionNow()).isInstanceOf(SessionExpired.class);

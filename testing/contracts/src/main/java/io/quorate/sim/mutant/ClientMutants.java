@@ -5,6 +5,7 @@ package io.quorate.sim.mutant;
 /** Mutants that make a client report a wrong outcome or wrong events, on any backend. */
 public final class ClientMutants {
   private static final String SESSION = "io.quorate.core.client.ClientSession";
+  private static final String CALL = "io.quorate.core.client.SessionCall";
   private static final String ONE_SHOT = "io.quorate.core.client.OneShot";
 
   private ClientMutants() {}
@@ -16,7 +17,7 @@ public final class ClientMutants {
             SESSION,
             "call.openSends == 0 || ++call.rejections >= replicas",
             "++call.rejections > 0")
-        .replace(SESSION, "Errors.afterOpenAttempt(refusal)", "Errors.ofCommand(refusal)");
+        .replace(CALL, "Errors.afterOpenAttempt(refusal)", "Errors.ofCommand(refusal)");
   }
 
   /** An idempotent command ends as not applied, although an earlier attempt is open. */

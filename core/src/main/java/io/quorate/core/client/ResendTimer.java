@@ -1,0 +1,105 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+/** Decides when a session sends its window again. Guarded by the session's lock. */
+final class ResendTimer {
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final int DOUBLINGS_MAX = 2;
+
+  /** The throughput of a slow link or disk; the bytes in flight extend the timeout at this rate. */
+  private static final long SLOW_BYTES_PER_SECOND = 4L << 20;
+
+  private final SendWindow window;
+  private final long attemptNanos;
+  private final long quietNanos;
+  private long resendNanos = NEVER;
+  private long progressNanos;
+  private long turnDueNanos = NEVER;
+  private int doublings;
+
+  ResendTimer(SendWindow window, long attemptNanos, long quietNanos) {
+    this.window = window;
+    this.attemptNanos = attemptNanos;
+    this.quietNanos = quietNanos;
+  }
+
+  boolean isScheduled() {
+    return resendNanos != NEVER;
+  }
+
+  void schedule(long atNanos) {
+    resendNanos = atNanos;
+  }
+
+  void restart(long nowNanos) {
+    progressNanos = nowNanos;
+  }
+
+  void onAnswer(long nowNanos) {
+    restart(nowNanos);
+    doublings = 0;
+  }
+
+  /** Called before a call is added. Returns true if the next turn would be too late for it. */
+  boolean onSubmit(long nowNanos, long deadlineNanos) {
+    boolean idle = window.size() == 0;
+    if (idle) {
+      restart(nowNanos);
+    }
+    return turnDueNanos > deadlineNanos || (idle && turnDueNanos > nowNanos + pollNanos());
+  }
+
+  /** Returns true if the leader has been silent long enough to ask the other replicas. */
+  boolean isQuiet(long nowNanos) {
+    return awaitsAnswer() && nowNanos - progressNanos >= quietNanos;
+  }
+
+  /** Schedules a resend and returns true if the current attempt has timed out. */
+  boolean checkTimeout(long nowNanos) {
+    boolean timedOut = awaitsAnswer() && nowNanos - progressNanos >= timeoutNanos();
+    if (timedOut) {
+      doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+      schedule(nowNanos);
+    }
+    return timedOut;
+  }
+
+  /** Returns true once when a scheduled resend is due. */
+  boolean takeResend(long nowNanos) {
+    boolean due = resendNanos <= nowNanos;
+    if (due) {
+      resendNanos = NEVER;
+      restart(nowNanos);
+    }
+    return due;
+  }
+
+  /** Plans the session's next turn, which is no later than {@code latestNanos}. */
+  long nextTurn(long nowNanos, boolean hadCalls, long latestNanos) {
+    long due = Math.min(latestNanos, resendNanos);
+    if (hadCalls && !isScheduled()) {
+      due = Math.min(due, progressNanos + timeoutNanos());
+      due = Math.min(due, Math.max(progressNanos, nowNanos) + quietNanos);
+    }
+    // Polling continues for a while after the last answer, so the next call need not wake a thread.
+    if (hadCalls || nowNanos - progressNanos < attemptNanos) {
+      due = Math.min(due, nowNanos + pollNanos());
+    }
+    turnDueNanos = Math.max(due, nowNanos + 1);
+    return turnDueNanos;
+  }
+
+  private boolean awaitsAnswer() {
+    return window.size() > 0 && !isScheduled();
+  }
+
+  private long pollNanos() {
+    return attemptNanos / 4;
+  }
+
+  /** Doubles with each timeout, so that an overloaded replica is not flooded with resends. */
+  private long timeoutNanos() {
+    return (attemptNanos + window.sentBytes() * 1_000_000_000 / SLOW_BYTES_PER_SECOND) << doublings;
+  }
+}

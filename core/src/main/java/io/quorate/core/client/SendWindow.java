@@ -1,0 +1,178 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unanswered commands of a session by sequence number. Guarded by the session's lock.
+ *
+ * <p>Invariants: {@code low ≤ next ≤ low + capacity}; every number in {@code [low, next)} has a
+ * call in the ring, answered or not; the call at {@code low} is not answered. Anything that can
+ * fail through the caller's fault must therefore fail before a number is taken.
+ */
+final class SendWindow {
+  /**
+   * Limits the bytes in flight, except for a single larger command. More would wait at the replica,
+   * be refused there, and be resent with everything that follows.
+   */
+  static final long SENT_BYTES_MAX = 8L << 20;
+
+  private final int capacity;
+  private final Consumer<SessionCall> onNumbered;
+  private final @Nullable SessionCall[] ring = new @Nullable SessionCall[1024];
+
+  /** Calls that have no number yet, because the window is full. All have the same timeout. */
+  private final ArrayDeque<SessionCall> overflow = new ArrayDeque<>();
+
+  private long low;
+  private long next;
+
+  // The first number that the current attempt has not sent, and its unanswered bytes.
+  private long unsent;
+  private long sentBytes;
+
+  SendWindow(long firstSequence, int capacity, Consumer<SessionCall> onNumbered) {
+    this.low = firstSequence;
+    this.next = firstSequence;
+    this.capacity = capacity;
+    this.onNumbered = onNumbered;
+  }
+
+  long low() {
+    return low;
+  }
+
+  long size() {
+    return next - low;
+  }
+
+  long sentBytes() {
+    return sentBytes;
+  }
+
+  @Nullable SessionCall get(long sequence) {
+    return sequence < low || sequence >= next ? null : at(sequence);
+  }
+
+  /** Numbers a call. The window must not be full. */
+  void add(SessionCall call) {
+    call.sequence = next;
+    ring[index(next++)] = call;
+    onNumbered.accept(call);
+  }
+
+  void addAll(List<SessionCall> calls) {
+    overflow.addAll(calls);
+    advance();
+  }
+
+  /** Returns the next call to send, or null if there is none or it must wait. */
+  @Nullable SessionCall nextToSend() {
+    for (unsent = Math.max(unsent, low); unsent < next; unsent++) {
+      SessionCall call = at(unsent);
+      if (call.held || call.isGap()) {
+        return null; // calls after a gap would be refused until all before it are answered
+      }
+      if (!call.answered) {
+        return sentBytes > 0 && sentBytes + call.command.length > SENT_BYTES_MAX ? null : call;
+      }
+    }
+    return null;
+  }
+
+  void sending(SessionCall call) {
+    sentBytes += call.command.length;
+    call.counted = true;
+    call.openSends++;
+    unsent++;
+  }
+
+  /** Marks a call as answered, so that it is never sent again. */
+  void retire(SessionCall call) {
+    call.answered = true;
+    if (call.counted) {
+      sentBytes -= call.command.length;
+    }
+    advance();
+  }
+
+  /**
+   * Prepares to send all calls again. A cancelled call that no replica can have is dropped, and
+   * later commands skip its number. One that a replica may have must be sent until it is answered.
+   */
+  void rewind() {
+    for (long each = low; each < next; each++) {
+      SessionCall call = at(each);
+      call.counted = false;
+      call.answered |= call.openSends == 0 && call.answer.isOver();
+    }
+    advance();
+    unsent = low;
+    sentBytes = 0;
+  }
+
+  /**
+   * Collects the calls that have timed out, and returns the next deadline.
+   *
+   * @param numbered receives calls that stay in the window
+   * @param removed receives calls that never got a number
+   */
+  long collectOverdue(long nowNanos, List<SessionCall> numbered, List<SessionCall> removed) {
+    while (!overflow.isEmpty() && overflow.element().deadlineNanos <= nowNanos) {
+      removed.add(overflow.remove());
+    }
+    long deadline = overflow.isEmpty() ? Long.MAX_VALUE : overflow.element().deadlineNanos;
+    for (long each = low; each < next; each++) {
+      SessionCall call = at(each);
+      if (!call.answered && !call.late) {
+        if (call.deadlineNanos <= nowNanos) {
+          numbered.add(call);
+        } else {
+          deadline = Math.min(deadline, call.deadlineNanos);
+        }
+      }
+    }
+    return deadline;
+  }
+
+  /** Removes and returns all unanswered calls. */
+  List<SessionCall> drain() {
+    List<SessionCall> calls = new ArrayList<>();
+    for (; low < next; low++) {
+      SessionCall call = at(low);
+      if (!call.answered) {
+        call.answered = true;
+        calls.add(call);
+      }
+    }
+    calls.addAll(overflow);
+    overflow.clear();
+    return calls;
+  }
+
+  private void advance() {
+    while (low < next && at(low).answered) {
+      ring[index(low++)] = null;
+    }
+    while (!overflow.isEmpty() && size() < capacity) {
+      SessionCall call = overflow.remove();
+      if (!call.answer.isOver()) { // otherwise it was cancelled
+        add(call);
+      }
+    }
+  }
+
+  private SessionCall at(long sequence) {
+    return Objects.requireNonNull(ring[index(sequence)]);
+  }
+
+  private int index(long sequence) {
+    return (int) sequence & (ring.length - 1);
+  }
+}
