@@ -19,7 +19,7 @@ final class RaftMutants {
   private static final String LENDER = "io.quorate.raft.protocol.repair.EntryLender";
   private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
-  private static final String APPLIER = "io.quorate.core.apply.Applier";
+  private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
   private static final String DOOR = "io.quorate.core.runtime.replica.RequestHandler";
   private static final String FULL_DISKS = "io.quorate.core.quorum.FullDisks";
   private static final String WRITER = "io.quorate.core.runtime.storage.LogWriter";
@@ -170,7 +170,7 @@ final class RaftMutants {
   static SourceMutant sessionsLost() {
     return SourceMutant.named("lose sessions in a snapshot")
         .replace(
-            APPLIER, "sessions = restored;", "sessions = new SessionTable(restored.limits());");
+            EXECUTOR, "sessions = restored;", "sessions = new SessionTable(restored.limits());");
   }
 
   /** Sync and release are one event of the simulator: shown only by a death between them. */

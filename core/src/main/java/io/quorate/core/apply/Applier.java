@@ -9,22 +9,14 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.events.EventRing;
-import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Numbering;
-import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.ExpireSessions;
-import io.quorate.core.session.IdentityRows;
-import io.quorate.core.session.KeepAlive;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.CorruptSnapshot;
@@ -68,14 +60,10 @@ public final class Applier {
     TO_BE_LOGGED
   }
 
-  private static final byte[] NOTHING = {};
-
   private final GroupId group;
   private final StateMachine stateMachine;
   private final SessionLimits limits;
-  private final CommandContext context;
-  private final Slab.Cursor cursor = new Slab.Cursor();
-
+  private final CommandExecutor commands;
   private final boolean autoUpgrade;
   private final StateMachineCalls calls;
   private final ResultHistory history = new ResultHistory();
@@ -83,15 +71,13 @@ public final class Applier {
   /** Null if results are not verified. */
   private final @Nullable ResultHasher hasher;
 
-  private SessionTable sessions;
-  private Outbox outbox = new Outbox();
   private final EventRing events = new EventRing();
   private long appliedSlot;
   private long appliedEpoch;
   private ChainHash appliedHash = ChainHash.ROOT;
   private long appliedIndex;
   private long timeFloorNanos = Long.MIN_VALUE;
-  private byte[] configuration = NOTHING;
+  private byte[] configuration = {};
   private boolean broken;
 
   /**
@@ -99,14 +85,6 @@ public final class Applier {
    * name of a generated subclass, and replicas of an earlier release accept only that exact name.
    */
   private @Nullable String restoredName;
-
-  // These describe the entry that is being applied, or was applied last.
-  private @Nullable Witness witness;
-  private boolean checkpoint;
-  private boolean onlyInternal;
-  private @Nullable ResultRecord loggedResults;
-
-  private long deduplicated;
 
   /** The state before the first entry of a log. */
   public Applier(GroupId group, StateMachine stateMachine, SessionLimits limits) {
@@ -122,8 +100,7 @@ public final class Applier {
     this.group = group;
     this.stateMachine = stateMachine;
     this.limits = limits;
-    this.context = new CommandContext(group, outbox, events);
-    this.sessions = new SessionTable(limits);
+    this.commands = new CommandExecutor(group, calls, limits, events, hasher);
   }
 
   /** Takes the answers to the commands of one entry, in their order, each exactly once. */
@@ -141,7 +118,7 @@ public final class Applier {
     void refused(int ordinal, Refusal why);
   }
 
-  /** Is told of the commands of sessions that are executed, not of those that are repeated. */
+  /** Observes the session commands that are executed; duplicates are not reported. */
   public interface Witness {
     /** The state machine gets the command now. */
     void begins(Nonce nonce, long session, long sequence);
@@ -182,27 +159,22 @@ public final class Applier {
 
   /** Timers and effects. To be read, between entries. */
   public Outbox outbox() {
-    return outbox;
+    return commands.outbox;
   }
 
-  /** What the state machine published last. No part of the state. */
+  /** Returns the latest published events, which are not part of the replicated state. */
   public EventRing events() {
     return events;
   }
 
-  /** See {@link SessionTable#identity}. */
-  public IdentityRows identity() {
-    return sessions.identity();
-  }
-
-  /** Number of open sessions. */
-  public int sessions() {
-    return sessions.size();
+  /** Returns the session table, to be read between entries. */
+  public SessionTable sessions() {
+    return commands.sessions;
   }
 
   /** Commands that were answered without being executed again, since this object was made. */
   public long deduplicated() {
-    return deduplicated;
+    return commands.deduplicated;
   }
 
   /** Commands on which the state machine threw, since this object was made. */
@@ -212,22 +184,17 @@ public final class Applier {
 
   /** Whether the entry applied last asks for a snapshot of the state after it. */
   public boolean asksForCheckpoint() {
-    return checkpoint;
+    return commands.checkpoint;
   }
 
-  /** Whether the entry applied last held only what keeps digests and checkpoints going. */
-  public boolean wasChore() {
-    return onlyInternal;
-  }
-
-  /** Hash over the session table, see {@link SessionTable#digest}. */
-  public ChainHash sessionsDigest() {
-    return sessions.digest();
+  /** Returns true if the last entry held only digests and checkpoints. */
+  public boolean wasInternal() {
+    return commands.onlyInternal;
   }
 
   /** Returns the version of the state machine that is active. */
   public int version() {
-    return sessions.version();
+    return sessions().version();
   }
 
   /** Returns the hashes of the results; it stays empty if results are not verified. */
@@ -237,7 +204,7 @@ public final class Applier {
 
   /** Returns the confirmed results that the last entry carried; null if it carried none. */
   public @Nullable ResultRecord loggedResults() {
-    return loggedResults;
+    return commands.loggedResults;
   }
 
   /**
@@ -248,24 +215,9 @@ public final class Applier {
     return calls.running();
   }
 
-  /** See {@link SessionTable#has}. */
-  public boolean hasSession(long session) {
-    return sessions.has(session);
-  }
-
-  /** See {@link SessionTable#earliestExpiryNanos}. */
-  public long earliestExpiryNanos() {
-    return sessions.earliestExpiryNanos();
-  }
-
-  /** See {@link SessionTable#expiryDue}. */
-  public byte @Nullable [] expiryDue(long timeNanos) {
-    return sessions.expiryDue(timeNanos);
-  }
-
-  /** See {@link SessionTable#keepAliveDue}. */
-  public boolean keepAliveDue(long session, long timeNanos) {
-    return sessions.keepAliveDue(session, timeNanos);
+  /** Returns the message for a command that was submitted under an earlier epoch. */
+  public static String epochOver(long wanted, long epoch) {
+    return "epoch " + wanted + " no longer leads, epoch " + epoch + " does";
   }
 
   /**
@@ -279,18 +231,10 @@ public final class Applier {
     apply(entry, replies, null);
   }
 
-  /**
-   * The same, in the presence of a witness.
-   *
-   * @param present null if nobody wants to know
-   */
+  /** Applies the next entry, and reports its commands to a witness if there is one. */
   public void apply(Entry entry, @Nullable Replies replies, @Nullable Witness present) {
     ensureWhole();
-    witness = present;
     broken = true;
-    checkpoint = false;
-    onlyInternal = entry.count() > 0;
-    loggedResults = null;
     verify(entry);
     if (hasher != null) {
       hasher.begin(entry);
@@ -299,9 +243,10 @@ public final class Applier {
       // A forced recovery cut the history here. Watchers may have seen events that are now undone.
       events.restart(entry.firstIndex() - 1);
     }
+    commands.apply(entry, replies, present);
     switch (entry.kind()) {
-      case COMMANDS -> applyCommands(entry, replies);
-      case TAKEOVER -> sessions.grace(entry.timeNanos());
+      case COMMANDS -> {}
+      case TAKEOVER -> sessions().grace(entry.timeNanos());
       case CONFIGURATION -> configuration = entry.body();
     }
     appliedSlot = entry.slot();
@@ -310,35 +255,20 @@ public final class Applier {
     appliedIndex = entry.lastIndex();
     timeFloorNanos = entry.timeFloorNanos();
     if (hasher != null) {
-      hasher.end(entry, checkpoint);
+      hasher.end(entry, commands.checkpoint);
     }
     broken = false;
   }
 
   /**
-   * Answers a command of a session that was sent again, if it was executed already. What was
-   * executed stays so, whoever leads, so this needs no proof of being current; the rest does.
+   * Answers a command of a session that was sent again, if it was executed already. An execution is
+   * permanent, so this needs no proof of leadership.
    *
    * @param timeNanos consensus time, about
    */
   public Repetition answerAgain(long session, long sequence, long timeNanos, Replies replies) {
     ensureWhole();
-    SessionTable.Verdict verdict = sessions.repetition(session, sequence);
-    if (verdict == SessionTable.Verdict.EXECUTE) {
-      return Repetition.UNKNOWN;
-    }
-    // A session from which little was heard lately must be heard in the log.
-    if (verdict == SessionTable.Verdict.SESSION_EXPIRED
-        || sessions.keepAliveDue(session, timeNanos)) {
-      return Repetition.TO_BE_LOGGED;
-    }
-    deduplicated++;
-    if (verdict == SessionTable.Verdict.REPEATED_RESULT) {
-      replies.done(0, sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
-    } else {
-      replies.refused(0, refusalOf(verdict, session, sequence));
-    }
-    return Repetition.ANSWERED;
+    return commands.answerAgain(session, sequence, timeNanos, replies);
   }
 
   /**
@@ -352,14 +282,14 @@ public final class Applier {
   }
 
   /**
-   * Cuts the present state. As quick as the state machine's own {@link StateMachine#capture}.
+   * Captures the current state. As quick as the state machine's own {@link StateMachine#capture}.
    *
    * @throws StateNotSaved if it threw; harms nothing here
    */
   public Capture capture() {
     ensureWhole();
     SnapshotSource source;
-    int format = snapshotVersion();
+    int format = SavedParts.snapshotVersion(stateMachine, version(), autoUpgrade);
     try {
       source = Objects.requireNonNull(stateMachine.capture(), "it captured null");
     } catch (Throwable e) {
@@ -377,31 +307,7 @@ public final class Applier {
             timeFloorNanos,
             configuration);
     history.pin();
-    return new Capture(header, sessions.freeze(), source, outbox.freeze());
-  }
-
-  private int snapshotVersion() {
-    int format;
-    try {
-      format = stateMachine.snapshotVersion();
-    } catch (RuntimeException e) {
-      throw new StateNotSaved(stateMachine.name(), e);
-    }
-    if (format > stateMachine.version()) {
-      throw new StateNotSaved(
-          "snapshotVersion() is "
-              + format
-              + ", above version(): no replica could read the snapshot");
-    }
-    if (!autoUpgrade && format > version()) {
-      throw new StateNotSaved(
-          "snapshots are postponed, because one of version "
-              + format
-              + " would prevent a rollback to the active version "
-              + version()
-              + ". Run quorate admin upgrade, or override snapshotVersion()");
-    }
-    return format;
+    return new Capture(header, sessions().freeze(), source, outbox().freeze());
   }
 
   /**
@@ -428,11 +334,8 @@ public final class Applier {
     }
     Outbox asked = SavedParts.outbox(snapshot);
     snapshot.finish();
-    sessions = restored;
-    outbox = asked;
-    context.use(asked);
+    commands.restore(restored, asked);
     events.restart(header.lastIndex());
-    checkpoint = false;
     history.restart(
         new Position(
             header.slot(), header.epoch(), header.hash(), header.lastIndex(), Digest.NONE));
@@ -470,241 +373,5 @@ public final class Applier {
     } catch (CorruptEntry e) {
       throw new InvariantViolation("before apply: " + e.getMessage());
     }
-  }
-
-  private void applyCommands(Entry entry, @Nullable Replies replies) {
-    cursor.reset(entry);
-    long epoch = entry.epoch();
-    long firstIndex = entry.firstIndex();
-    long firstTime = entry.timeNanos();
-    int ordinal = 0;
-    while (cursor.advance()) {
-      applyCommand(ordinal, firstIndex + ordinal, epoch, firstTime + ordinal, replies);
-      ordinal++;
-    }
-    Check.that(ordinal == entry.count(), "%s holds %s commands", entry, ordinal);
-  }
-
-  private void applyCommand(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    CommandKind kind = cursor.kind();
-    onlyInternal &= kind == CommandKind.DIGEST || kind == CommandKind.CHECKPOINT;
-    switch (kind) {
-      case SESSION -> applyInSession(ordinal, index, epoch, timeNanos, replies);
-      case PLAIN -> applyPlain(ordinal, index, epoch, timeNanos, replies);
-      case OPEN_SESSION -> open(ordinal, index, epoch, timeNanos, replies);
-      case CLOSE_SESSION -> {
-        sessions.close(cursor.session());
-        done(replies, ordinal, index, epoch, NOTHING);
-      }
-      case KEEP_ALIVE -> keepAlive(ordinal, index, epoch, timeNanos, replies);
-      case EXPIRE_SESSIONS -> expire(ordinal, index, epoch, timeNanos, replies);
-      case DIGEST -> {
-        loggedResults = hasher == null ? null : ResultRecord.decode(cursor.payload());
-        done(replies, ordinal, index, epoch, NOTHING);
-      }
-      case CHECKPOINT -> {
-        checkpoint = true;
-        done(replies, ordinal, index, epoch, NOTHING);
-      }
-      case TIMER, EFFECT -> applyOutbox(ordinal, index, epoch, timeNanos, replies);
-      case UNDER_EPOCH -> {
-        if (cursor.sequence() == epoch) {
-          applyPlain(ordinal, index, epoch, timeNanos, replies);
-        } else {
-          refuse(replies, ordinal, RefusalCode.EPOCH_OVER, epochOver(cursor.sequence(), epoch));
-        }
-      }
-    }
-  }
-
-  /** What whoever submitted a command under an epoch is told, once another one leads. */
-  public static String epochOver(long wanted, long epoch) {
-    return "epoch " + wanted + " no longer leads, epoch " + epoch + " does";
-  }
-
-  private void applyOutbox(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    byte[] result;
-    try {
-      result =
-          outbox.apply(
-              cursor.kind(),
-              cursor.payload(),
-              timeNanos,
-              command -> execute(command, index, epoch, timeNanos));
-    } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
-      return;
-    }
-    done(replies, ordinal, index, epoch, result);
-  }
-
-  private void applyInSession(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    SessionTable.Verdict verdict =
-        sessions.begin(cursor.session(), cursor.sequence(), cursor.acknowledgedBelow(), timeNanos);
-    switch (verdict) {
-      case EXECUTE -> {
-        Witness present = witness;
-        if (present != null) {
-          long session = cursor.session();
-          present.begins(sessions.nonce(session), session, cursor.sequence());
-        }
-        byte[] result = execute(cursor.payload(), index, epoch, timeNanos);
-        String text = calls.failure();
-        if (present != null) {
-          present.ended(index, epoch, text != null);
-        }
-        if (text == null) {
-          sessions.executed(index, epoch, result);
-          done(replies, ordinal, index, epoch, result);
-        } else {
-          sessions.failed(index, epoch, text);
-          refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, text);
-        }
-      }
-      case REPEATED_RESULT -> {
-        deduplicated++;
-        done(
-            replies,
-            ordinal,
-            sessions.repeatedIndex(),
-            sessions.repeatedEpoch(),
-            sessions.repeated());
-      }
-      case REPEATED_FAILURE, RESULT_DROPPED, STALE_SEQUENCE -> {
-        deduplicated++;
-        refuse(replies, ordinal, verdict);
-      }
-      case OUT_OF_ORDER, WINDOW_FULL, SESSION_EXPIRED -> refuse(replies, ordinal, verdict);
-    }
-  }
-
-  private void applyPlain(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    byte[] result = execute(cursor.payload(), index, epoch, timeNanos);
-    String text = calls.failure();
-    if (text == null) {
-      done(replies, ordinal, index, epoch, result);
-    } else {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, text);
-    }
-  }
-
-  private byte[] execute(byte[] command, long index, long epoch, long timeNanos) {
-    context.move(index, epoch, timeNanos, version());
-    byte[] result = calls.apply(command, context, cursor);
-    if (hasher != null) {
-      hasher.add(index, calls.failure() == null ? result : null);
-    }
-    return result;
-  }
-
-  private void open(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    byte[] payload = cursor.payload();
-    OpenSession request;
-    try {
-      request = OpenSession.decode(payload);
-    } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
-      return;
-    }
-    int versionBefore = version();
-    long session = sessions.open(request, index, epoch, timeNanos);
-    if (version() > versionBefore) {
-      context.move(index, epoch, timeNanos, version());
-      calls.upgrade(versionBefore, context);
-    }
-    if (session == 0) {
-      refuse(
-          replies,
-          ordinal,
-          RefusalCode.SESSION_LIMIT,
-          "the group holds " + limits.sessionsMax() + " sessions: close some, or wait for expiry");
-    } else {
-      long openedEpoch = sessions.openedEpoch(session);
-      long ttlNanos = sessions.ttlNanos(session);
-      byte[] result =
-          OpenSession.wantsGroup(payload)
-              ? OpenSession.encodeResult(session, ttlNanos, identity().current())
-              : OpenSession.encodeResult(session, ttlNanos);
-      done(replies, ordinal, session, openedEpoch, result);
-    }
-  }
-
-  private void keepAlive(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    try {
-      long[] unknown = sessions.keepAlive(KeepAlive.decode(cursor.payload()), timeNanos);
-      done(replies, ordinal, index, epoch, KeepAlive.encode(unknown, unknown.length));
-    } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
-    }
-  }
-
-  private void expire(
-      int ordinal, long index, long epoch, long timeNanos, @Nullable Replies replies) {
-    try {
-      int ended = sessions.expire(ExpireSessions.decode(cursor.payload()), timeNanos);
-      byte[] result = new byte[Long.BYTES];
-      Bytes.putLong(result, 0, ended);
-      done(replies, ordinal, index, epoch, result);
-    } catch (IllegalArgumentException e) {
-      refuse(replies, ordinal, RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
-    }
-  }
-
-  private static void done(
-      @Nullable Replies replies, int ordinal, long index, long epoch, byte[] result) {
-    if (replies != null) {
-      replies.done(ordinal, index, epoch, result);
-    }
-  }
-
-  private static void refuse(
-      @Nullable Replies replies, int ordinal, RefusalCode code, String text) {
-    if (replies != null) {
-      replies.refused(ordinal, Refusal.of(code, text));
-    }
-  }
-
-  private void refuse(@Nullable Replies replies, int ordinal, SessionTable.Verdict verdict) {
-    if (replies != null) {
-      replies.refused(ordinal, refusalOf(verdict, cursor.session(), cursor.sequence()));
-    }
-  }
-
-  private Refusal refusalOf(SessionTable.Verdict verdict, long session, long sequence) {
-    String command = "command " + sequence + " of session " + session;
-    return switch (verdict) {
-      case REPEATED_FAILURE -> Refusal.of(RefusalCode.COMMAND_FAILED, sessions.repeatedText());
-      case RESULT_DROPPED ->
-          Refusal.of(
-              RefusalCode.RESULT_DROPPED,
-              command + " was applied earlier, its result was too much to keep: read the state");
-      case STALE_SEQUENCE ->
-          Refusal.of(
-              RefusalCode.STALE_SEQUENCE,
-              command + " is below what its client acknowledged: it was answered earlier");
-      case OUT_OF_ORDER ->
-          Refusal.of(
-              RefusalCode.OUT_OF_ORDER,
-              command + " came before its predecessor: submit again from the first unanswered");
-      case WINDOW_FULL ->
-          Refusal.of(
-              RefusalCode.WINDOW_FULL,
-              command
-                  + " is more than "
-                  + limits.inFlightMax()
-                  + " above the first unacknowledged: wait for answers");
-      case SESSION_EXPIRED ->
-          Refusal.of(
-              RefusalCode.SESSION_EXPIRED,
-              "session " + session + " was closed, has expired or never was: open another");
-      case EXECUTE, REPEATED_RESULT ->
-          throw new IllegalArgumentException(verdict + " is not a refusal");
-    };
   }
 }

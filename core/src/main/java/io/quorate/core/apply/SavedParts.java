@@ -19,7 +19,7 @@ import io.quorate.core.snapshot.SnapshotSection;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads and proves what a snapshot holds beside the state of the user's own machine. */
+/** Checks the compatibility of snapshots, and reads their sessions, timers and effects. */
 final class SavedParts {
   private SavedParts() {}
 
@@ -60,10 +60,29 @@ final class SavedParts {
     }
   }
 
-  static SessionTable sessions(SnapshotInput snapshot, SessionLimits limits) throws IOException {
-    try (InputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
-      return readSessions(section, limits);
+  /** Returns the version in which a snapshot is written, or throws if none may be written. */
+  static int snapshotVersion(StateMachine stateMachine, int active, boolean autoUpgrade) {
+    int format;
+    try {
+      format = stateMachine.snapshotVersion();
+    } catch (RuntimeException e) {
+      throw new StateNotSaved(stateMachine.name(), e);
     }
+    if (format > stateMachine.version()) {
+      throw new StateNotSaved(
+          "snapshotVersion() is "
+              + format
+              + ", above version(): no replica could read the snapshot");
+    }
+    if (!autoUpgrade && format > active) {
+      throw new StateNotSaved(
+          "snapshots are postponed, because one of version "
+              + format
+              + " would prevent a rollback to the active version "
+              + active
+              + ". Run quorate admin upgrade, or override snapshotVersion()");
+    }
+    return format;
   }
 
   /** Timers and effects; those of a snapshot that has none are none. */
@@ -85,9 +104,8 @@ final class SavedParts {
     }
   }
 
-  private static SessionTable readSessions(InputStream section, SessionLimits limits)
-      throws IOException {
-    try {
+  static SessionTable sessions(SnapshotInput snapshot, SessionLimits limits) throws IOException {
+    try (InputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
       byte[] header = readRecord(section);
       SessionTable restored = SessionTable.ofHeader(header);
       if (!restored.limits().equals(limits)) {

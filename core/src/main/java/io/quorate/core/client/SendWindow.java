@@ -40,6 +40,7 @@ final class SendWindow {
   SendWindow(long firstSequence, int capacity, Consumer<SessionCall> onNumbered) {
     this.low = firstSequence;
     this.next = firstSequence;
+    this.unsent = firstSequence;
     this.capacity = capacity;
     this.onNumbered = onNumbered;
   }

@@ -118,8 +118,8 @@ class ApplierTest {
     assertThat(answers.last())
         .describedAs("the same session, and where it was opened")
         .isEqualTo("3@1 " + Answers.opened(3, TTL));
-    assertThat(applier.sessions()).isEqualTo(1);
-    assertThat(applier.hasSession(3)).isTrue();
+    assertThat(applier.sessions().size()).isEqualTo(1);
+    assertThat(applier.sessions().has(3)).isTrue();
   }
 
   @Test
@@ -227,12 +227,12 @@ class ApplierTest {
   @Test
   void silenceExpiresByConsensusTimeOnly() {
     long session = open(1);
-    assertThat(applier.earliestExpiryNanos()).isEqualTo(1_000_000 + TTL);
+    assertThat(applier.sessions().earliestExpiryNanos()).isEqualTo(1_000_000 + TTL);
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(Long.MAX_VALUE));
     apply();
     assertThat(answers.last()).isEqualTo("2@1 \0\0\0\0\0\0\0\0");
     log.timeNanos += TTL;
-    byte[] due = applier.expiryDue(log.timeNanos);
+    byte[] due = applier.sessions().expiryDue(log.timeNanos);
     assertThat(due).isNotNull();
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
     log.command(session, 1, 1, "a");
@@ -250,8 +250,8 @@ class ApplierTest {
         .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(cutoff));
     apply();
     assertThat(answers.lines.get(1)).describedAs("the unknown").isEqualTo("2@1 7\0\0\0\0\0\0\0");
-    assertThat(applier.hasSession(session)).isTrue();
-    assertThat(applier.keepAliveDue(session, log.timeNanos)).isFalse();
+    assertThat(applier.sessions().has(session)).isTrue();
+    assertThat(applier.sessions().keepAliveDue(session, log.timeNanos)).isFalse();
   }
 
   @Test
@@ -262,7 +262,7 @@ class ApplierTest {
     apply(log.control(EntryKind.TAKEOVER, new byte[0]));
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
     apply();
-    assertThat(applier.hasSession(session)).isTrue();
+    assertThat(applier.sessions().has(session)).isTrue();
     assertThat(applier.appliedEpoch()).isEqualTo(2);
     assertThat(applier.appliedIndex()).describedAs("a takeover counts no index").isEqualTo(2);
   }

@@ -108,7 +108,7 @@ final class ApplierVersionTest {
 
     assertThat(answers.lines).startsWith("1@1 v1").endsWith("3@1 v3");
     assertThat(upgrades).containsExactly("1 to 3 at 2");
-    assertThat(applier.sessions()).isZero();
+    assertThat(applier.sessions().size()).isZero();
   }
 
   @Test
@@ -123,7 +123,7 @@ final class ApplierVersionTest {
     applier.apply(log.seal(), null);
 
     assertThat(applier.version()).isEqualTo(3);
-    assertThat(applier.hasSession(1)).isTrue();
+    assertThat(applier.sessions().has(1)).isTrue();
     assertThat(upgrades).containsExactly("1 to 3 at 1");
   }
 

@@ -144,7 +144,7 @@ class RestoreTest {
       assertThat(copyAnswers.lines)
           .isEqualTo(answers.lines.subList(answered.get(i), answers.lines.size()));
       assertThat(copyTally).isEqualTo(tally);
-      assertThat(copy.sessionsDigest()).isEqualTo(applier.sessionsDigest());
+      assertThat(copy.sessions().digest()).isEqualTo(applier.sessions().digest());
       assertThat(copy.configuration()).isEqualTo(applier.configuration());
       assertThat(copy.appliedHash()).isEqualTo(applier.appliedHash());
       assertThat(take(copy).bytes).isEqualTo(take(applier).bytes);

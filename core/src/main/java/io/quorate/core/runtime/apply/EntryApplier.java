@@ -85,7 +85,7 @@ public final class EntryApplier {
     metrics.commandsApplied().add(entry.count());
     observer.onApplied(entry, applier.outbox());
     group.applied(entry);
-    identity.applied(applier.identity());
+    identity.applied(applier.sessions().identity());
     snapshots.applied(entry, now);
   }
 
@@ -97,7 +97,7 @@ public final class EntryApplier {
     snapshots.install(snapshot);
     guard.installed();
     group.installed(snapshot);
-    identity.applied(applier.identity());
+    identity.applied(applier.sessions().identity());
     return true;
   }
 

@@ -59,7 +59,7 @@ public final class SnapshotManager {
   void applied(Entry entry, Now now) {
     slots++;
     // Internal commands do not count towards a checkpoint, or a group would never become idle.
-    if (!needs.checkpointsInLog() || !applier.wasChore()) {
+    if (!needs.checkpointsInLog() || !applier.wasInternal()) {
       bytes += entry.sizeBytes();
     }
     if (needs.checkpointsInLog() && applier.asksForCheckpoint()) {

@@ -305,7 +305,7 @@ public final class Replica implements AutoCloseable {
     }
     loop.restore(durable, parts.clock().now());
     storage.members().begin(loop::status);
-    identity.applied(applier.identity());
+    identity.applied(applier.sessions().identity());
     String name = seat.group() + "-" + self;
     if (verifier.isEnabled()) {
       verifier.begin(host(name + "-verify", verifier));

@@ -29,10 +29,10 @@ public final class ApplyProgress {
     version = applier.version(); // before the epoch, which marks it as current
     appliedEpoch = applier.appliedEpoch();
     appliedIndex = applier.appliedIndex();
-    sessions = applier.sessions();
+    sessions = applier.sessions().size();
     effectChanges = applier.outbox().effectChanges();
     outbox = outbox.of(applier.outbox());
-    earliestExpiryNanos = applier.earliestExpiryNanos();
+    earliestExpiryNanos = applier.sessions().earliestExpiryNanos();
     timeFloorNanos = applier.timeFloorNanos();
     appliedSlot = applier.appliedSlot();
   }

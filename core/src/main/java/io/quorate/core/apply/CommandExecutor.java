@@ -1,0 +1,319 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.GroupId;
+import io.quorate.core.apply.Applier.Repetition;
+import io.quorate.core.apply.Applier.Replies;
+import io.quorate.core.apply.Applier.Witness;
+import io.quorate.core.check.Check;
+import io.quorate.core.events.EventRing;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.Slab;
+import io.quorate.core.outbox.Outbox;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.ExpireSessions;
+import io.quorate.core.session.KeepAlive;
+import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.session.SessionTable;
+import io.quorate.core.verify.ResultRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the commands of one entry on the session table, the outbox and the state machine, and
+ * answers each of them. Confined to the thread of its {@link Applier}.
+ */
+final class CommandExecutor {
+  private static final byte[] NOTHING = {};
+
+  private final StateMachineCalls calls;
+  private final CommandContext context;
+  private final @Nullable ResultHasher hasher;
+  private final Slab.Cursor cursor = new Slab.Cursor();
+
+  // The applier reads the fields that are not private.
+  SessionTable sessions;
+  Outbox outbox;
+  long deduplicated;
+
+  // These describe the entry that is being applied, or was applied last.
+  boolean checkpoint;
+  boolean onlyInternal;
+  @Nullable ResultRecord loggedResults;
+  private @Nullable Replies replies;
+  private @Nullable Witness witness;
+  private long epoch;
+
+  // These describe the current command.
+  private int ordinal;
+  private long index;
+  private long timeNanos;
+
+  CommandExecutor(
+      GroupId group,
+      StateMachineCalls calls,
+      SessionLimits limits,
+      EventRing events,
+      @Nullable ResultHasher hasher) {
+    this.calls = calls;
+    this.hasher = hasher;
+    this.sessions = new SessionTable(limits);
+    this.outbox = new Outbox();
+    this.context = new CommandContext(group, outbox, events);
+  }
+
+  void restore(SessionTable restored, Outbox restoredOutbox) {
+    sessions = restored;
+    outbox = restoredOutbox;
+    context.use(outbox);
+    checkpoint = false;
+  }
+
+  /** See {@link Applier#answerAgain}. */
+  Repetition answerAgain(long session, long sequence, long timeNanos, Replies replies) {
+    SessionTable.Verdict verdict = sessions.repetition(session, sequence);
+    if (verdict == SessionTable.Verdict.EXECUTE) {
+      return Repetition.UNKNOWN;
+    }
+    // A session that is close to expiry needs the retry in the log, as a keep-alive.
+    if (verdict == SessionTable.Verdict.SESSION_EXPIRED
+        || sessions.keepAliveDue(session, timeNanos)) {
+      return Repetition.TO_BE_LOGGED;
+    }
+    deduplicated++;
+    if (verdict == SessionTable.Verdict.REPEATED_RESULT) {
+      replies.done(0, sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
+    } else {
+      replies.refused(0, refusalOf(verdict, session, sequence));
+    }
+    return Repetition.ANSWERED;
+  }
+
+  /** Applies the commands of an entry, if it has any. */
+  void apply(Entry entry, @Nullable Replies replies, @Nullable Witness witness) {
+    this.replies = replies;
+    this.witness = witness;
+    epoch = entry.epoch();
+    checkpoint = false;
+    onlyInternal = entry.count() > 0;
+    loggedResults = null;
+    if (entry.kind() != EntryKind.COMMANDS) {
+      return;
+    }
+    cursor.reset(entry);
+    index = entry.firstIndex();
+    timeNanos = entry.timeNanos();
+    for (ordinal = 0; cursor.advance(); ordinal++, index++, timeNanos++) {
+      applyCommand();
+    }
+    Check.that(ordinal == entry.count(), "%s holds %s commands", entry, ordinal);
+  }
+
+  private void applyCommand() {
+    CommandKind kind = cursor.kind();
+    onlyInternal &= kind == CommandKind.DIGEST || kind == CommandKind.CHECKPOINT;
+    switch (kind) {
+      case SESSION -> applyInSession();
+      case PLAIN -> applyPlain();
+      case OPEN_SESSION -> open();
+      case CLOSE_SESSION -> {
+        sessions.close(cursor.session());
+        done(index, epoch, NOTHING);
+      }
+      case KEEP_ALIVE -> keepAlive();
+      case EXPIRE_SESSIONS -> expire();
+      case DIGEST -> {
+        loggedResults = hasher == null ? null : ResultRecord.decode(cursor.payload());
+        done(index, epoch, NOTHING);
+      }
+      case CHECKPOINT -> {
+        checkpoint = true;
+        done(index, epoch, NOTHING);
+      }
+      case TIMER, EFFECT -> applyOutbox();
+      case UNDER_EPOCH -> {
+        if (cursor.sequence() == epoch) {
+          applyPlain();
+        } else {
+          refuse(RefusalCode.EPOCH_OVER, Applier.epochOver(cursor.sequence(), epoch));
+        }
+      }
+    }
+  }
+
+  private void applyOutbox() {
+    byte[] result;
+    try {
+      result = outbox.apply(cursor.kind(), cursor.payload(), timeNanos, this::execute);
+    } catch (IllegalArgumentException e) {
+      refuseMalformed(e);
+      return;
+    }
+    done(index, epoch, result);
+  }
+
+  private void applyInSession() {
+    SessionTable.Verdict verdict =
+        sessions.begin(cursor.session(), cursor.sequence(), cursor.acknowledgedBelow(), timeNanos);
+    switch (verdict) {
+      case EXECUTE -> {
+        Witness present = witness;
+        if (present != null) {
+          long session = cursor.session();
+          present.begins(sessions.nonce(session), session, cursor.sequence());
+        }
+        byte[] result = execute(cursor.payload());
+        String text = calls.failure();
+        if (present != null) {
+          present.ended(index, epoch, text != null);
+        }
+        if (text == null) {
+          sessions.executed(index, epoch, result);
+          done(index, epoch, result);
+        } else {
+          sessions.failed(index, epoch, text);
+          refuse(RefusalCode.COMMAND_FAILED, text);
+        }
+      }
+      case REPEATED_RESULT -> {
+        deduplicated++;
+        done(sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
+      }
+      case REPEATED_FAILURE, RESULT_DROPPED, STALE_SEQUENCE -> {
+        deduplicated++;
+        refuse(verdict);
+      }
+      case OUT_OF_ORDER, WINDOW_FULL, SESSION_EXPIRED -> refuse(verdict);
+    }
+  }
+
+  private void applyPlain() {
+    byte[] result = execute(cursor.payload());
+    String text = calls.failure();
+    if (text == null) {
+      done(index, epoch, result);
+    } else {
+      refuse(RefusalCode.COMMAND_FAILED, text);
+    }
+  }
+
+  private byte[] execute(byte[] command) {
+    context.move(index, epoch, timeNanos, sessions.version());
+    byte[] result = calls.apply(command, context, cursor);
+    if (hasher != null) {
+      hasher.add(index, calls.failure() == null ? result : null);
+    }
+    return result;
+  }
+
+  private void open() {
+    byte[] payload = cursor.payload();
+    OpenSession request;
+    try {
+      request = OpenSession.decode(payload);
+    } catch (IllegalArgumentException e) {
+      refuseMalformed(e);
+      return;
+    }
+    int versionBefore = sessions.version();
+    long session = sessions.open(request, index, epoch, timeNanos);
+    if (sessions.version() > versionBefore) {
+      context.move(index, epoch, timeNanos, sessions.version());
+      calls.upgrade(versionBefore, context);
+    }
+    if (session == 0) {
+      refuse(
+          RefusalCode.SESSION_LIMIT,
+          "the group holds "
+              + sessions.limits().sessionsMax()
+              + " sessions: close some, or wait for expiry");
+    } else {
+      long openedEpoch = sessions.openedEpoch(session);
+      long ttlNanos = sessions.ttlNanos(session);
+      byte[] result =
+          OpenSession.wantsGroup(payload)
+              ? OpenSession.encodeResult(session, ttlNanos, sessions.identity().current())
+              : OpenSession.encodeResult(session, ttlNanos);
+      done(session, openedEpoch, result);
+    }
+  }
+
+  private void keepAlive() {
+    try {
+      long[] unknown = sessions.keepAlive(KeepAlive.decode(cursor.payload()), timeNanos);
+      done(index, epoch, KeepAlive.encode(unknown, unknown.length));
+    } catch (IllegalArgumentException e) {
+      refuseMalformed(e);
+    }
+  }
+
+  private void expire() {
+    try {
+      int ended = sessions.expire(ExpireSessions.decode(cursor.payload()), timeNanos);
+      byte[] result = new byte[Long.BYTES];
+      Bytes.putLong(result, 0, ended);
+      done(index, epoch, result);
+    } catch (IllegalArgumentException e) {
+      refuseMalformed(e);
+    }
+  }
+
+  private void done(long index, long epoch, byte[] result) {
+    if (replies != null) {
+      replies.done(ordinal, index, epoch, result);
+    }
+  }
+
+  private void refuseMalformed(IllegalArgumentException e) {
+    refuse(RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
+  }
+
+  private void refuse(RefusalCode code, String text) {
+    if (replies != null) {
+      replies.refused(ordinal, Refusal.of(code, text));
+    }
+  }
+
+  private void refuse(SessionTable.Verdict verdict) {
+    if (replies != null) {
+      replies.refused(ordinal, refusalOf(verdict, cursor.session(), cursor.sequence()));
+    }
+  }
+
+  private Refusal refusalOf(SessionTable.Verdict verdict, long session, long sequence) {
+    String command = "command " + sequence + " of session " + session;
+    return switch (verdict) {
+      case REPEATED_FAILURE -> Refusal.of(RefusalCode.COMMAND_FAILED, sessions.repeatedText());
+      case RESULT_DROPPED ->
+          Refusal.of(
+              RefusalCode.RESULT_DROPPED,
+              command + " was applied earlier, its result was too much to keep: read the state");
+      case STALE_SEQUENCE ->
+          Refusal.of(
+              RefusalCode.STALE_SEQUENCE,
+              command + " is below what its client acknowledged: it was answered earlier");
+      case OUT_OF_ORDER ->
+          Refusal.of(
+              RefusalCode.OUT_OF_ORDER,
+              command + " came before its predecessor: submit again from the first unanswered");
+      case WINDOW_FULL ->
+          Refusal.of(
+              RefusalCode.WINDOW_FULL,
+              command
+                  + " is more than "
+                  + sessions.limits().inFlightMax()
+                  + " above the first unacknowledged: wait for answers");
+      case SESSION_EXPIRED ->
+          Refusal.of(
+              RefusalCode.SESSION_EXPIRED,
+              "session " + session + " was closed, has expired or never was: open another");
+      case EXECUTE, REPEATED_RESULT ->
+          throw new IllegalArgumentException(verdict + " is not a refusal");
+    };
+  }
+}
