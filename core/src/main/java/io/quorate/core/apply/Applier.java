@@ -15,6 +15,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.Numbering;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
+import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionLimits;
@@ -266,9 +267,10 @@ public final class Applier {
    *
    * @param timeNanos consensus time, about
    */
-  public Repetition answerAgain(long session, long sequence, long timeNanos, Replies replies) {
+  public Repetition answerAgain(
+      long session, long sequence, long timeNanos, ReplySink sink, long tag) {
     ensureWhole();
-    return commands.answerAgain(session, sequence, timeNanos, replies);
+    return commands.answerAgain(session, sequence, timeNanos, sink, tag);
   }
 
   /**

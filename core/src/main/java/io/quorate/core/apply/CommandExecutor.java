@@ -14,6 +14,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.outbox.Outbox;
+import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.ExpireSessions;
@@ -75,7 +76,7 @@ final class CommandExecutor {
   }
 
   /** See {@link Applier#answerAgain}. */
-  Repetition answerAgain(long session, long sequence, long timeNanos, Replies replies) {
+  Repetition answerAgain(long session, long sequence, long timeNanos, ReplySink sink, long tag) {
     SessionTable.Verdict verdict = sessions.repetition(session, sequence);
     if (verdict == SessionTable.Verdict.EXECUTE) {
       return Repetition.UNKNOWN;
@@ -87,9 +88,9 @@ final class CommandExecutor {
     }
     deduplicated++;
     if (verdict == SessionTable.Verdict.REPEATED_RESULT) {
-      replies.done(0, sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
+      sink.done(tag, sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
     } else {
-      replies.refused(0, refusalOf(verdict, session, sequence));
+      sink.refused(tag, refusalOf(verdict, session, sequence));
     }
     return Repetition.ANSWERED;
   }

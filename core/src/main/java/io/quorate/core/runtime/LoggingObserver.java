@@ -5,6 +5,7 @@ package io.quorate.core.runtime;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import java.util.Objects;
@@ -60,7 +61,7 @@ public final class LoggingObserver implements Observer {
   }
 
   @Override
-  public void onApplied(Entry entry) {
+  public void onApplied(Entry entry, Outbox outbox) {
     LOG.trace("{} applied {}", who, entry);
   }
 

@@ -19,13 +19,8 @@ public interface Observer {
   /** Everything up to {@code slot} is known here to be committed. */
   default void onCommit(long slot) {}
 
-  /** The state machine has applied the entry. */
-  default void onApplied(Entry entry) {}
-
-  /** The same, with what timers and effects there are after it; to be read during the call. */
-  default void onApplied(Entry entry, Outbox outbox) {
-    onApplied(entry);
-  }
+  /** The entry was applied. The outbox may be read only during this call. */
+  default void onApplied(Entry entry, Outbox outbox) {}
 
   /** The protocol tells something. */
   default void onTrace(Trace trace) {}

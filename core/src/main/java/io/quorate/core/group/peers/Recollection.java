@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledged and vote a second time, so it must take no part. Both sides ask this of both, and
  * find the same.
  */
-public final class Recollection {
+final class Recollection {
   private Recollection() {}
 
   /**
@@ -22,7 +22,7 @@ public final class Recollection {
    * @param who tells of itself
    * @param met how the other one remembers it
    */
-  public static @Nullable String forgotten(Greeting who, @Nullable Met met) {
+  static @Nullable String forgotten(Greeting who, @Nullable Met met) {
     if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {
       return null;
     }
@@ -44,7 +44,7 @@ public final class Recollection {
    * Whether it takes the place of a lost disk and is not through with it, but was given too low a
    * generation, by a clock that went wrong.
    */
-  public static boolean comesAnew(Greeting who, Start last) {
+  static boolean comesAnew(Greeting who, Start last) {
     return who.recovering()
         && who.starts().generation() > 0
         && last.generation() >= who.starts().generation()

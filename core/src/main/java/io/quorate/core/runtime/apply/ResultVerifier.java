@@ -6,10 +6,10 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Actor;
-import io.quorate.core.port.ActorHost;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.verify.Difference;
 import io.quorate.core.verify.Explanations;
 import io.quorate.core.verify.MajorityCheck;
@@ -78,7 +78,7 @@ public final class ResultVerifier implements Actor {
   private final MpscUnboundedAtomicArrayQueue<LongConsumer> inbox =
       new MpscUnboundedAtomicArrayQueue<>(16);
 
-  private volatile ActorHost.@Nullable Handle handle;
+  public final Waker waker = new Waker();
   private volatile long verifiedIndex;
   private volatile long allowedIndex;
   private volatile @Nullable String dispute;
@@ -120,11 +120,6 @@ public final class ResultVerifier implements Actor {
     this.role = role;
     this.halt = halt;
     this.onChange = onChange;
-  }
-
-  public void begin(ActorHost.Handle own) {
-    handle = own;
-    own.wake();
   }
 
   public boolean isEnabled() {
@@ -221,10 +216,7 @@ public final class ResultVerifier implements Actor {
   }
 
   public void wake() {
-    ActorHost.Handle own = handle;
-    if (own != null) {
-      own.wake();
-    }
+    waker.wake();
   }
 
   private void submit(LongConsumer task) {

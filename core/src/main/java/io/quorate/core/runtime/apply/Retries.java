@@ -83,12 +83,13 @@ public final class Retries {
 
   /** Answers it or, once there is nothing to wait for, admits it again. */
   private boolean settled(Retry retry, long generation, boolean over, Now now) {
-    OneReply reply = new OneReply(retry.sink(), retry.tag());
-    switch (applier.answerAgain(retry.session(), retry.sequence(), logNanos(now), reply)) {
+    ReplySink sink = retry.sink();
+    switch (applier.answerAgain(
+        retry.session(), retry.sequence(), logNanos(now), sink, retry.tag())) {
       case ANSWERED -> {
         batcher.admission().release(retry.admittedBytes());
         metrics.retriesAnswered().increment();
-        replies.touch(retry.sink());
+        replies.touch(sink);
       }
       case TO_BE_LOGGED -> admitAgain(retry);
       case UNKNOWN -> {
@@ -135,18 +136,6 @@ public final class Retries {
   void refuseAll(Refusal why) {
     for (Retry retry = waiting.poll(); retry != null; retry = waiting.poll()) {
       refuse(retry, why);
-    }
-  }
-
-  private record OneReply(ReplySink sink, long tag) implements Applier.Replies {
-    @Override
-    public void done(int ordinal, long index, long epoch, byte[] result) {
-      sink.done(tag, index, epoch, result);
-    }
-
-    @Override
-    public void refused(int ordinal, Refusal why) {
-      sink.refused(tag, why);
     }
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.core.apply.StateNotSaved;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Actor;
-import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.SnapshotStore;
@@ -20,6 +19,7 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.util.HexFormat;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class SnapshotWriter implements Actor {
   private final DiskMonitor disk;
   private final LoopQueue loop;
   private final ResultVerifier verifier;
-  private ActorHost.@Nullable Handle handle;
+  public final Waker waker = new Waker();
 
   public SnapshotWriter(
       LoopQueue loop,
@@ -71,11 +71,6 @@ public final class SnapshotWriter implements Actor {
     this.disk = disk;
   }
 
-  public void begin(ActorHost.Handle own) {
-    handle = own;
-    own.wake();
-  }
-
   /** Whether a snapshot is being written. Any thread. */
   boolean busy() {
     return request.get() != null;
@@ -89,9 +84,8 @@ public final class SnapshotWriter implements Actor {
   }
 
   public void wake() {
-    ActorHost.Handle own = handle;
-    if (own != null && busy()) {
-      own.wake();
+    if (busy()) {
+      waker.wake();
     }
   }
 

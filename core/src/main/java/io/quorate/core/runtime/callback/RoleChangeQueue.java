@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells one listener of changes, in their order, on a virtual thread that lives while there is
- * something to tell. The oldest are left out for one that is too slow, the last one never.
+ * Delivers role changes to one listener in order, on a virtual thread that lives while any are
+ * queued. A slow listener misses the oldest changes, but never the latest.
  */
 final class RoleChangeQueue {
   private static final Logger LOG = LoggerFactory.getLogger(RoleChangeQueue.class);
@@ -36,11 +36,11 @@ final class RoleChangeQueue {
     }
     waiting.addLast(change);
     if (worker == null) {
-      worker = Thread.ofVirtual().name("quorate-role").start(this::tell);
+      worker = Thread.ofVirtual().name("quorate-role").start(this::deliver);
     }
   }
 
-  private void tell() {
+  private void deliver() {
     for (RoleChange next = take(); next != null; next = take()) {
       try {
         listener.accept(next);
@@ -58,7 +58,7 @@ final class RoleChangeQueue {
     return next;
   }
 
-  /** Takes no more. The thread that tells the last one; null if nothing is left. */
+  /** Stops accepting changes. Returns the thread that delivers the last one, or null. */
   synchronized @Nullable Thread close() {
     closed = true;
     while (waiting.size() > 1) {

@@ -8,6 +8,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
 import io.quorate.api.RoleChange;
 import io.quorate.core.log.Entry;
+import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.Observer;
 import io.quorate.core.runtime.replica.Replica;
@@ -18,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves those whose work depends on the role of a replica: listeners, and duties of the leader.
- * Passes everything on to another observer.
+ * Notifies role listeners and leader duties of a replica's role. Forwards all calls to another
+ * observer.
  */
 public final class RoleNotifier implements Observer, AutoCloseable {
   /** How long the end of a replica waits for work that was interrupted. */
@@ -113,8 +114,8 @@ public final class RoleNotifier implements Observer, AutoCloseable {
   }
 
   @Override
-  public void onApplied(Entry entry) {
-    next.onApplied(entry);
+  public void onApplied(Entry entry, Outbox outbox) {
+    next.onApplied(entry, outbox);
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
@@ -45,8 +44,6 @@ public final class TurnEffects implements Effects {
   private final Observer observer;
   private final Runnable onRole;
 
-  private ActorHost.@Nullable Handle writerHandle;
-  private ActorHost.@Nullable Handle readerHandle;
   private boolean written;
   private boolean read;
   private boolean roleChanged;
@@ -78,13 +75,6 @@ public final class TurnEffects implements Effects {
     this.onRole = onRole;
   }
 
-  public void begin(ActorHost.Handle writerOwn, ActorHost.Handle readerOwn) {
-    writerHandle = writerOwn;
-    readerHandle = readerOwn;
-    writerOwn.wake();
-    readerOwn.wake();
-  }
-
   /** The last change of role. Any thread. */
   public RoleChange role() {
     return role;
@@ -109,11 +99,11 @@ public final class TurnEffects implements Effects {
     sender.flush();
     if (written) {
       written = false;
-      wake(writerHandle);
+      writer.waker.wake();
     }
     if (read) {
       read = false;
-      wake(readerHandle);
+      reader.waker.wake();
     }
     commits.feed(log);
   }
@@ -239,11 +229,5 @@ public final class TurnEffects implements Effects {
   @Override
   public void trace(Trace trace) {
     observer.onTrace(trace);
-  }
-
-  private static void wake(ActorHost.@Nullable Handle handle) {
-    if (handle != null) {
-      handle.wake();
-    }
   }
 }

@@ -308,14 +308,16 @@ public final class Replica implements AutoCloseable {
     identity.applied(applier.sessions().identity());
     String name = seat.group() + "-" + self;
     if (verifier.isEnabled()) {
-      verifier.begin(host(name + "-verify", verifier));
+      verifier.waker.attach(host(name + "-verify", verifier));
     }
     applyHandle = host(name + "-apply", apply);
-    tasks.begin(applyHandle);
-    snapshotWriter.begin(host(name + "-snapshot", snapshotWriter));
-    effects.begin(
-        host(name + "-log", writer), snapshotServer.begin(host(name + "-catch-up", reader)));
-    queue.begin(host(name + "-loop", loop));
+    tasks.waker.attach(applyHandle);
+    snapshotWriter.waker.attach(host(name + "-snapshot", snapshotWriter));
+    ActorHost.Handle writerHandle = host(name + "-log", writer);
+    ActorHost.Handle readerHandle = host(name + "-catch-up", reader);
+    writer.waker.attach(writerHandle);
+    reader.waker.attach(readerHandle);
+    queue.waker.attach(host(name + "-loop", loop));
     if (parts.backend().repairs() && !limits.scrubEvery().isZero()) {
       LogScrubber scrubber =
           new LogScrubber(log, loop::status, corruption, halt, metrics, limits.scrubEvery());

@@ -7,7 +7,6 @@ import io.quorate.core.events.EventQuestions;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,13 +60,7 @@ public final class ApplyQueue {
       new MpscUnboundedAtomicArrayQueue<>(1024);
   private final AtomicLong backlogBytes = new AtomicLong();
   private final AtomicLong repairs = new AtomicLong();
-  private ActorHost.@Nullable Handle handle;
-
-  /** From now on the apply loop has turns. */
-  public void begin(ActorHost.Handle own) {
-    handle = own;
-    own.wake();
-  }
+  public final Waker waker = new Waker();
 
   /** A committed entry, the next one; by the replica's loop, which wakes afterwards. */
   public void offerEntry(Entry entry, @Nullable Batch batch) {
@@ -94,10 +87,7 @@ public final class ApplyQueue {
   }
 
   public void wake() {
-    ActorHost.Handle own = handle;
-    if (own != null) {
-      own.wake();
-    }
+    waker.wake();
   }
 
   /** Committed bytes that wait here. */

@@ -3,7 +3,6 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
@@ -12,7 +11,6 @@ import org.jctools.queues.MessagePassingQueue;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscGrowableAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What waits for the replica's loop, and how the loop is woken. Any thread may add; the loop takes.
@@ -36,7 +34,7 @@ public final class LoopQueue {
 
   private final ConsensusMetrics metrics;
   private volatile boolean wantsApplied;
-  private ActorHost.@Nullable Handle handle;
+  public final Waker waker = new Waker();
 
   public LoopQueue(RuntimeLimits limits, ConsensusMetrics metrics) {
     this.messages = queueOf(limits.inboxMessagesMax());
@@ -49,12 +47,6 @@ public final class LoopQueue {
     return most <= QUEUE_AT_FIRST
         ? new MpscAtomicArrayQueue<>(most)
         : new MpscGrowableAtomicArrayQueue<>(QUEUE_AT_FIRST, most);
-  }
-
-  /** From now on the loop has turns. */
-  public void begin(ActorHost.Handle own) {
-    handle = own;
-    own.wake();
   }
 
   /** Queues a peer's message or disconnection, or drops it if too many wait. Does not wake. */
@@ -94,18 +86,12 @@ public final class LoopQueue {
 
   /** Asks for a turn. */
   public void wake() {
-    ActorHost.Handle own = handle;
-    if (own != null) {
-      own.wake();
-    }
+    waker.wake();
   }
 
   /** Gives a turn on the calling thread, unless another one is at it. */
   public void wakeHere() {
-    ActorHost.Handle own = handle;
-    if (own != null) {
-      own.wakeHere();
-    }
+    waker.wakeHere();
   }
 
   /** Whether the loop waits for progress of the apply loop. By the loop. */

@@ -15,6 +15,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.Waker;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,9 @@ public final class LogReader implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
   private static final long NO_SPACE_PAUSE_NANOS = 5_000_000_000L;
 
-  private sealed interface Request {
-    record Load(long loadId, long fromSlot, long throughSlot, int bytesMax) implements Request {}
-
-    record ReadChunk(NodeId to, SnapshotRef snapshot, long offset, int bytesMax)
-        implements Request {}
-
-    record WriteChunk(SnapshotRef snapshot, long offset, byte[] bytes) implements Request {}
+  /** Disk work that returns its answer for the protocol, or null to answer later. */
+  private interface Request {
+    @Nullable Event serve(Now now);
   }
 
   // Bounded by the cores: one load and one chunk for each replica at a time.
@@ -48,6 +45,7 @@ public final class LogReader implements Actor {
   private final LoopQueue loop;
   private final CorruptionReporter corruption;
   private final SnapshotServer snapshotServer;
+  public final Waker waker;
 
   /** The answer to a chunk that found no space: the snapshot begins anew, but not at once. */
   private Event.@Nullable SnapshotReceived postponed;
@@ -69,18 +67,23 @@ public final class LogReader implements Actor {
     this.loop = loop;
     this.corruption = corruption;
     this.snapshotServer = snapshotServer;
+    this.waker = snapshotServer.reader;
   }
 
   public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {
-    queue.add(new Request.Load(loadId, fromSlot, throughSlot, bytesMax));
+    queue.add(now -> new Event.Loaded(loadId, read(fromSlot, throughSlot, bytesMax)));
   }
 
   public void readChunk(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {
-    queue.add(new Request.ReadChunk(to, snapshot, offset, bytesMax));
+    queue.add(now -> {
+      leases.reading(to, snapshot, offset, now); // before it can be pruned
+      byte[] chunk = snapshots.readChunk(snapshot, offset, bytesMax);
+      return new Event.SnapshotChunk(to, snapshot, offset, chunk);
+    });
   }
 
   public void writeChunk(SnapshotRef snapshot, long offset, byte[] bytes) {
-    queue.add(new Request.WriteChunk(snapshot, offset, bytes));
+    queue.add(now -> receive(snapshot, offset, bytes, now));
   }
 
   @Override
@@ -95,8 +98,9 @@ public final class LogReader implements Actor {
       loop.report(late);
     }
     Request request = queue.poll();
-    if (request != null) {
-      serve(request, now);
+    Event answer = request == null ? null : request.serve(now);
+    if (answer != null) {
+      loop.report(answer);
     }
     if (snapshotServer.turn(now) || !queue.isEmpty()) {
       return now.monotonicNanos();
@@ -104,41 +108,22 @@ public final class LogReader implements Actor {
     return postponed == null ? Long.MAX_VALUE : postponedUntilNanos;
   }
 
-  private void serve(Request request, Now now) {
-    Event answer =
-        switch (request) {
-          case Request.Load load -> new Event.Loaded(load.loadId, read(load));
-          case Request.ReadChunk read -> {
-            leases.reading(read.to, read.snapshot, read.offset, now); // before it can be pruned
-            yield new Event.SnapshotChunk(
-                read.to,
-                read.snapshot,
-                read.offset,
-                snapshots.readChunk(read.snapshot, read.offset, read.bytesMax));
-          }
-          case Request.WriteChunk write -> receive(write, now);
-        };
-    if (answer != null) {
-      loop.report(answer);
-    }
-  }
-
-  private Event.@Nullable SnapshotReceived receive(Request.WriteChunk write, Now now) {
+  private @Nullable Event receive(SnapshotRef snapshot, long offset, byte[] bytes, Now now) {
     try {
-      long next = snapshots.receive(write.snapshot, write.offset, write.bytes);
-      return new Event.SnapshotReceived(write.snapshot, next, next == write.snapshot.sizeBytes());
+      long next = snapshots.receive(snapshot, offset, bytes);
+      return new Event.SnapshotReceived(snapshot, next, next == snapshot.sizeBytes());
     } catch (NoSpace full) {
       LOG.warn("a snapshot of the leader was not taken: {}", full.getMessage());
-      postponed = new Event.SnapshotReceived(write.snapshot, 0, false);
+      postponed = new Event.SnapshotReceived(snapshot, 0, false);
       postponedUntilNanos = now.monotonicNanos() + NO_SPACE_PAUSE_NANOS;
       return null;
     }
   }
 
-  /** What can be read; the core learns of damage before it learns that this is all. */
-  private List<Entry> read(Request.Load load) {
+  /** Returns the entries before any damage, which is reported to the protocol first. */
+  private List<Entry> read(long fromSlot, long throughSlot, int bytesMax) {
     try {
-      return log.read(load.fromSlot, load.throughSlot, load.bytesMax);
+      return log.read(fromSlot, throughSlot, bytesMax);
     } catch (DamagedEntries damage) {
       corruption.report(damage);
       return damage.before();

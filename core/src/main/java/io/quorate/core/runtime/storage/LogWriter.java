@@ -17,6 +17,7 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.PeerSender;
+import io.quorate.core.runtime.shared.Waker;
 import java.util.ArrayList;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
@@ -46,6 +47,7 @@ public final class LogWriter implements Actor {
   private final ApplyQueue apply;
   private final DiskMonitor disk;
   private final Clock clock;
+  public final Waker waker = new Waker();
 
   // What is written next; stays while there is no space for it.
   private final List<DurableWrite> group = new ArrayList<>();

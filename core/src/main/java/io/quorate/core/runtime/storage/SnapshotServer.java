@@ -3,7 +3,6 @@
 package io.quorate.core.runtime.storage;
 
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
@@ -12,6 +11,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.snapshot.SnapshotLoan;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -30,18 +30,14 @@ public final class SnapshotServer {
   private final SnapshotLeases leases;
   private final HaltSwitch halt;
   private final ArrayDeque<Asked> waiting = new ArrayDeque<>(); // guarded by this
-  private volatile ActorHost.@Nullable Handle reader;
+
+  /** Wakes the log reader. */
+  final Waker reader = new Waker();
 
   public SnapshotServer(SnapshotStore snapshots, SnapshotLeases leases, HaltSwitch halt) {
     this.snapshots = snapshots;
     this.leases = leases;
     this.halt = halt;
-  }
-
-  /** Names who gives the turns; returned as it is. */
-  public ActorHost.Handle begin(ActorHost.Handle handle) {
-    reader = handle;
-    return handle;
   }
 
   /** Takes a question; answered later. */
@@ -53,7 +49,6 @@ public final class SnapshotServer {
         waiting.add(new Asked(query, sink, tag));
       }
     }
-    ActorHost.Handle own = reader;
     if (!taken) {
       Replies.refuse(
           sink,
@@ -61,8 +56,8 @@ public final class SnapshotServer {
           halt.halted()
               ? halt.refusal()
               : Refusal.of(RefusalCode.OVERLOADED, "too many fetch snapshots from this replica"));
-    } else if (own != null) {
-      own.wake();
+    } else {
+      reader.wake();
     }
   }
 

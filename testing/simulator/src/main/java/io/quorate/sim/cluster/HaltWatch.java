@@ -30,9 +30,6 @@ final class HaltWatch implements Observer {
   public void onCommit(long slot) {}
 
   @Override
-  public void onApplied(Entry entry) {}
-
-  @Override
   public void onApplied(Entry entry, Outbox outbox) {
     oracle.onOutbox(node.id(), entry.slot(), outbox);
   }
