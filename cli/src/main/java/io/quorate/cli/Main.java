@@ -2,8 +2,18 @@
 
 package io.quorate.cli;
 
-import io.quorate.node.config.UserPath;
-import java.nio.file.Path;
+import io.quorate.cli.admin.AdminCommands;
+import io.quorate.cli.bench.BenchCommand;
+import io.quorate.cli.bench.CompareCommand;
+import io.quorate.cli.kv.KvCommands;
+import io.quorate.cli.recovery.RecoverCommand;
+import io.quorate.cli.s3.S3Commands;
+import io.quorate.cli.serve.DroppingStream;
+import io.quorate.cli.serve.ServeCommand;
+import io.quorate.cli.sim.LabCommand;
+import io.quorate.cli.sim.SimCommand;
+import io.quorate.cli.status.StatusCommand;
+import io.quorate.cli.support.CommandLines;
 import java.util.Objects;
 import java.util.logging.LogManager;
 import picocli.AutoComplete.GenerateCompletion;
@@ -57,13 +67,9 @@ public final class Main implements Runnable {
     System.exit(code);
   }
 
-  /** All commands, with our exit codes and sentences instead of stack traces. */
+  /** Returns a command line with all commands. */
   public static CommandLine commandLine() {
-    return new CommandLine(new Main())
-        .registerConverter(Path.class, UserPath::of)
-        .setCaseInsensitiveEnumValuesAllowed(true)
-        .setExecutionExceptionHandler(new Failures())
-        .setParameterExceptionHandler(Failures::wrongUse);
+    return CommandLines.create(new Main());
   }
 
   static final class Version implements IVersionProvider {

@@ -23,11 +23,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Three replicas of the key-value service in this process, with their real parts. */
-final class RunningGroup implements AutoCloseable {
+public final class RunningGroup implements AutoCloseable {
   private final Path config;
   private final SortedMap<NodeId, QuorateNode> nodes = new TreeMap<>();
 
-  RunningGroup(Path folder) throws IOException {
+  public RunningGroup(Path folder) throws IOException {
     this(folder, "raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }");
   }
 
@@ -36,7 +36,7 @@ final class RunningGroup implements AutoCloseable {
    *
    * @param settings its name and its section
    */
-  RunningGroup(Path folder, String settings) throws IOException {
+  public RunningGroup(Path folder, String settings) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       sockets.add(new ServerSocket(0));
@@ -68,18 +68,18 @@ final class RunningGroup implements AutoCloseable {
     }
   }
 
-  String config() {
+  public String config() {
     return config.toString();
   }
 
-  void start(NodeId node) {
+  public void start(NodeId node) {
     nodes.put(node, QuorateNode.start(QuorateConfig.load(config, node), new KvStateMachine()));
   }
 
   /**
    * Starts a replica that waits to be taken in; returns {@code name=address}, as commands want it.
    */
-  String join(String name) throws IOException {
+  public String join(String name) throws IOException {
     String address = FreePorts.address();
     NodeId node = NodeId.of(name);
     nodes.put(
@@ -90,12 +90,12 @@ final class RunningGroup implements AutoCloseable {
     return name + "=" + address;
   }
 
-  Map<NodeId, QuorateNode> nodes() {
+  public Map<NodeId, QuorateNode> nodes() {
     return nodes;
   }
 
   /** Waits for a leader and names it. */
-  NodeId leader() {
+  public NodeId leader() {
     Await.until("somebody leads", () -> leaderNow() != null);
     NodeId leader = leaderNow();
     return leader == null ? leader() : leader;
@@ -111,7 +111,7 @@ final class RunningGroup implements AutoCloseable {
   }
 
   /** Stops a replica as a crash would. */
-  void kill(NodeId node) {
+  public void kill(NodeId node) {
     QuorateNode victim = nodes.remove(node);
     if (victim != null) {
       victim.abort();

@@ -16,11 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The configuration of a group of one, whose state machine echoes its commands. */
-final class SingleReplica {
+public final class SingleReplica {
 
   private final Path config;
 
-  SingleReplica(Path folder, String backend) throws IOException {
+  public SingleReplica(Path folder, String backend) throws IOException {
     config =
         Files.writeString(
             folder.resolve("quorate.conf"),
@@ -42,11 +42,11 @@ final class SingleReplica {
                     folder.resolve("bucket")));
   }
 
-  String config() {
+  public String config() {
     return config.toString();
   }
 
-  QuorateNode start(int version) {
+  public QuorateNode start(int version) {
     StateMachine echo =
         new EchoMachine() {
           @Override
@@ -58,7 +58,7 @@ final class SingleReplica {
   }
 
   /** Starts version 1, submits a command, stops, and returns the id of the command. */
-  CommandId submit(String command) {
+  public CommandId submit(String command) {
     byte[] payload = command.getBytes(StandardCharsets.UTF_8);
     try (QuorateNode node = start(1);
         Session session = node.log().openSession().join()) {

@@ -1,0 +1,163 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import io.quorate.cli.status.StatusCommand;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandLines;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.node.QuorateConfig;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin bundle}. */
+@Command(
+    name = "bundle",
+    mixinStandardHelpOptions = true,
+    description = "Collects in one zip file what is needed to help with a group.",
+    footer = {
+      "",
+      "In it: versions, the settings in force without secrets, status, members, the findings of"
+          + " admin check, and what admin inspect says of the folders on this machine. No commands"
+          + " or data of users. Add the logs of the replicas yourself."
+    })
+final class BundleCommand implements Callable<Integer> {
+  private static final Pattern SECRET_KEY =
+      Pattern.compile("(?im)^(\\s*\\S*(?:secret|password|token|credential)\\S*\\s*=\\s*).*$");
+  private static final Pattern SECRET_IN_URL = Pattern.compile("://[^/@\\s\"]+@");
+
+  @Spec private CommandSpec spec;
+  @Mixin private GroupOptions group;
+
+  @Option(
+      names = "--out",
+      paramLabel = "<file>",
+      description = "The file to make; without it quorate-<time>.zip in this folder.")
+  private @Nullable Path out;
+
+  @Override
+  public Integer call() throws IOException {
+    String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    Path file = out == null ? Path.of("quorate-" + time.replaceAll("[-:]", "") + ".zip") : out;
+    try (OutputStream made = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+        ZipOutputStream zip = new ZipOutputStream(made, StandardCharsets.UTF_8)) {
+      add(zip, "versions.txt", versions(time));
+      Optional<QuorateConfig> settings = group.settings();
+      if (settings.isPresent()) {
+        add(zip, "settings.conf", withoutSecrets(settings.get().effective()));
+      }
+      ask(zip, "status.txt", new StatusCommand());
+      ask(zip, "status.json", new StatusCommand(), "--json");
+      ask(zip, "check.txt", new CheckCommand());
+      ask(zip, "members.txt", new MemberCommands.Members());
+      if (settings.isPresent()) {
+        inspect(zip, settings.get());
+      }
+    } catch (FileAlreadyExistsException e) {
+      throw CommandFailure.wrongUse(file + " exists already: name another file with --out");
+    } catch (NoSuchFileException e) {
+      throw CommandFailure.wrongUse("--out: there is no folder to write " + file + " to");
+    } catch (IOException e) {
+      throw CommandFailure.failed("cannot write " + file + ": " + e);
+    }
+    PrintWriter screen = spec.commandLine().getOut();
+    screen.println(file + " is complete; look into it before you send it");
+    screen.flush();
+    return 0;
+  }
+
+  private static void add(ZipOutputStream zip, String name, String text) throws IOException {
+    zip.putNextEntry(new ZipEntry(name));
+    zip.write(text.getBytes(StandardCharsets.UTF_8));
+    zip.closeEntry();
+  }
+
+  /** Runs another command on the same group, and adds its output to the bundle. */
+  private void ask(ZipOutputStream zip, String name, Object command, String... options)
+      throws IOException {
+    List<String> all = new ArrayList<>(List.of(options));
+    all.addAll(group.arguments());
+    add(zip, name, run(command, all));
+  }
+
+  private static String run(Object command, List<String> arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter both = new PrintWriter(text);
+    CommandLines.create(command)
+        .setOut(both)
+        .setErr(both)
+        .execute(arguments.toArray(new String[0]));
+    both.flush();
+    return text.toString();
+  }
+
+  private String versions(String time) {
+    Runtime runtime = Runtime.getRuntime();
+    return """
+    collected: %s
+    quorate: %s
+    java: %s, %s
+    system: %s %s, %s
+    processors: %s, heap at most: %s
+    """
+        .formatted(
+            time,
+            spec.root().version()[0],
+            System.getProperty("java.vm.version"),
+            System.getProperty("java.vendor"),
+            System.getProperty("os.name"),
+            System.getProperty("os.version"),
+            System.getProperty("os.arch"),
+            runtime.availableProcessors(),
+            Formats.bytes(runtime.maxMemory()));
+  }
+
+  /** Removes passwords, tokens and other credentials. */
+  static String withoutSecrets(String settings) {
+    String closed = SECRET_KEY.matcher(settings).replaceAll("$1\"(left out)\"");
+    return SECRET_IN_URL.matcher(closed).replaceAll("://(left out)@");
+  }
+
+  private void inspect(ZipOutputStream zip, QuorateConfig settings) throws IOException {
+    if (settings.backend().equals("s3")) {
+      ask(zip, "log.txt", new InspectCommand());
+    }
+    Path ofGroup = settings.dataDirectory().getParent();
+    if (ofGroup == null || !Files.isDirectory(ofGroup)) {
+      return; // the replicas are elsewhere
+    }
+    List<Path> folders;
+    try (Stream<Path> found = Files.list(ofGroup)) {
+      folders = found.filter(Files::isDirectory).sorted().toList();
+    }
+    for (Path folder : folders) {
+      String text = run(new InspectCommand(), List.of(folder.toString()));
+      add(zip, "files-" + folder.getFileName() + ".txt", text);
+    }
+  }
+}

@@ -1,0 +1,288 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.api.effect.Effect;
+import io.quorate.api.effect.PendingEffect;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Table;
+import io.quorate.core.outbox.Origin;
+import io.quorate.node.QuorateClient;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin effects}: what a group has to do in the world outside, and did not yet. */
+@Command(
+    name = "effects",
+    mixinStandardHelpOptions = true,
+    description = "Shows effects that are not done; has dead letters tried again, or drops them.",
+    subcommands = {
+      EffectCommands.ListAll.class,
+      EffectCommands.Show.class,
+      EffectCommands.Retry.class,
+      EffectCommands.Drop.class
+    })
+final class EffectCommands implements Runnable {
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  /** {@code quorate admin effects list}. */
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists effects that are not done, the oldest first.")
+  static final class ListAll implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private GroupOptions group;
+
+    @Option(names = "--dead", description = "Only dead letters.")
+    private boolean dead;
+
+    @Option(names = "--type", paramLabel = "<type>", description = "Only those of this type.")
+    private @Nullable String type;
+
+    @Option(names = "--json", description = "One JSON object an effect.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      PrintWriter out = spec.commandLine().getOut();
+      Table table = new Table("EFFECT", "TYPE", "KEY", "AGE", "FAILURES", "NEXT", "LAST FAILURE");
+      int count = 0;
+      try (QuorateClient client = group.connect()) {
+        for (PendingEffect listed : all(client, dead, type)) {
+          count++;
+          if (json) {
+            out.println(json(listed, false));
+          } else {
+            table.add(row(listed));
+          }
+        }
+      }
+      if (count > 0 && !json) {
+        table.print(out);
+      } else if (!json) {
+        out.println(dead ? "there are no dead letters" : "no effects wait");
+      }
+      out.flush();
+      return 0;
+    }
+
+    private static String[] row(PendingEffect listed) {
+      return new String[] {
+        listed.id(),
+        Formats.printable(listed.effect().type()),
+        listed.effect().key().isEmpty() ? "-" : Formats.printable(listed.effect().key()),
+        Formats.time(listed.age()),
+        Integer.toString(listed.failures()),
+        next(listed),
+        listed.lastFailure().isEmpty() ? "-" : Formats.printable(listed.lastFailure())
+      };
+    }
+  }
+
+  /** {@code quorate admin effects show}. */
+  @Command(
+      name = "show",
+      mixinStandardHelpOptions = true,
+      description = "Shows one effect with its payload.")
+  static final class Show implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private GroupOptions group;
+
+    @Parameters(paramLabel = "<effect>", description = "As admin effects list names it.")
+    private String effect;
+
+    @Option(names = "--json", description = "One JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      String id = id(effect);
+      try (QuorateClient client = group.connect()) {
+        Optional<PendingEffect> found = client.admin().effect(id).join();
+        print(
+            found.orElseThrow(() ->
+                CommandFailure.failed("effect " + id + " is done, was dropped, or never was")));
+        return 0;
+      }
+    }
+
+    private void print(PendingEffect listed) {
+      PrintWriter out = spec.commandLine().getOut();
+      if (json) {
+        out.println(json(listed, true));
+      } else {
+        json(listed, true)
+            .properties()
+            .forEach(field ->
+                out.println(
+                    field.getKey().replace('_', ' ')
+                        + ": "
+                        + Formats.printable(field.getValue().asText())));
+      }
+      out.flush();
+    }
+  }
+
+  /** {@code quorate admin effects retry}. */
+  @Command(
+      name = "retry",
+      mixinStandardHelpOptions = true,
+      description = "Has effects attempted at once, and as often as new ones.")
+  static final class Retry implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private GroupOptions group;
+    @Mixin private Chosen chosen;
+
+    @Override
+    public Integer call() {
+      try (QuorateClient client = group.connect()) {
+        return chosen.each(client, spec, client.admin()::retryEffect, "will be attempted again");
+      }
+    }
+  }
+
+  /** {@code quorate admin effects drop}. */
+  @Command(
+      name = "drop",
+      mixinStandardHelpOptions = true,
+      description = "Forgets effects for good; those under way may still be done.")
+  static final class Drop implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private GroupOptions group;
+    @Mixin private Chosen chosen;
+
+    @Override
+    public Integer call() {
+      try (QuorateClient client = group.connect()) {
+        return chosen.each(client, spec, client.admin()::dropEffect, "is dropped");
+      }
+    }
+  }
+
+  /** Which effects a command is about. */
+  static final class Chosen {
+    @Parameters(
+        paramLabel = "<effect>",
+        arity = "0..*",
+        description = "As admin effects list names them.")
+    private List<String> effects = new ArrayList<>();
+
+    @Option(names = "--dead", description = "All dead letters.")
+    private boolean dead;
+
+    @Option(
+        names = "--type",
+        paramLabel = "<type>",
+        description = "With --dead: only those of this type.")
+    private @Nullable String type;
+
+    private interface Action {
+      CompletableFuture<Boolean> on(String effect);
+    }
+
+    private int each(QuorateClient client, CommandSpec spec, Action action, String done) {
+      if (dead == !effects.isEmpty() || (type != null && !dead)) {
+        throw CommandFailure.wrongUse(
+            "name effects, as in 4711.0, or say --dead for all dead letters, with --type or"
+                + " without");
+      }
+      List<String> ids = new ArrayList<>();
+      effects.forEach(text -> ids.add(id(text)));
+      if (dead) {
+        all(client, true, type).forEach(listed -> ids.add(listed.id()));
+      }
+      PrintWriter out = spec.commandLine().getOut();
+      int missing = 0;
+      for (String id : ids) {
+        boolean there = action.on(id).join();
+        missing += there ? 0 : 1;
+        out.println(id + " " + (there ? done : "is done, was dropped, or never was"));
+        out.flush();
+      }
+      if (ids.isEmpty()) {
+        out.println("there are no dead letters");
+        out.flush();
+      }
+      return missing == 0 ? 0 : 1;
+    }
+  }
+
+  private static String next(PendingEffect effect) {
+    if (effect.dead()) {
+      return "dead letter";
+    }
+    return effect.delay().isZero() ? "now" : "in " + Formats.time(effect.delay());
+  }
+
+  private static List<PendingEffect> all(
+      QuorateClient client, boolean dead, @Nullable String type) {
+    List<PendingEffect> all =
+        (dead ? client.admin().deadLetters() : client.admin().effects()).join();
+    return all.stream().filter(each -> type == null || type.equals(each.effect().type())).toList();
+  }
+
+  /** Validates an id, so that a malformed one fails the command before anything is changed. */
+  private static String id(String text) {
+    try {
+      return Origin.parse(text).toString();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ObjectNode json(PendingEffect listed, boolean withPayload) {
+    Effect effect = listed.effect();
+    ObjectNode object = Json.object();
+    object.put("effect", listed.id());
+    object.put("type", effect.type());
+    object.put("key", effect.key());
+    object.put("age_ms", listed.age().toMillis());
+    object.put("failures", listed.failures());
+    object.put("dead", listed.dead());
+    object.put("next", next(listed));
+    object.put("last_failure", listed.lastFailure());
+    if (withPayload) {
+      String text = text(effect.payload());
+      object.put(text == null ? "payload_hex" : "payload", text == null ? hex(effect) : text);
+    }
+    return object;
+  }
+
+  private static String hex(Effect effect) {
+    return HexFormat.of().formatHex(effect.payload());
+  }
+
+  private static @Nullable String text(byte[] payload) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
+    } catch (CharacterCodingException e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,136 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import io.quorate.api.NodeId;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** The members of a group as its leader sees them. */
+record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoint> addresses) {
+  /** A replica from which the leader has heard nothing for so long may be dead. */
+  private static final long SILENT_NANOS = 2_000_000_000;
+
+  /** Asks the leader; fails in one sentence if there is none. */
+  static LeaderView of(QuorateClient client, Duration timeout) {
+    LeaderView picture = look(client, timeout);
+    if (picture == null) {
+      throw CommandFailure.failed(
+          ReplicaResponse.withoutLeader(
+              ReplicaResponse.ofAll(client, GroupOptions.patience(timeout))));
+    }
+    return picture;
+  }
+
+  /** Asks the leader; null if there is none at the moment. */
+  static @Nullable LeaderView look(QuorateClient client, Duration timeout) {
+    ReplicaReport leader =
+        ReplicaResponse.leader(ReplicaResponse.ofAll(client, GroupOptions.patience(timeout)));
+    if (leader == null) {
+      return null;
+    }
+    try {
+      GroupView view = client.group(leader.protocol().self()).join();
+      return new LeaderView(view, leader, client.members());
+    } catch (CompletionException e) {
+      throw CommandFailure.failed(Failures.sentence(Failures.unwrap(e)));
+    }
+  }
+
+  NodeId leader() {
+    return report.protocol().self();
+  }
+
+  Configuration configuration() {
+    return view.configuration();
+  }
+
+  List<Member> members() {
+    return configuration().members();
+  }
+
+  String address(Member member) {
+    return member.address().isEmpty()
+        ? String.valueOf(addresses.get(member.node()))
+        : member.address();
+  }
+
+  private ReplicaStatus.@Nullable Peer peer(NodeId node) {
+    for (ReplicaStatus.Peer peer : report.protocol().peers()) {
+      if (peer.node().equals(node)) {
+        return peer;
+      }
+    }
+    return null;
+  }
+
+  boolean isAlive(NodeId node) {
+    ReplicaStatus.Peer peer = peer(node);
+    return node.equals(leader()) || (peer != null && peer.silentNanos() < SILENT_NANOS);
+  }
+
+  /** How many entries of the log a member lacks. */
+  String behind(NodeId node) {
+    ReplicaStatus.Peer peer = peer(node);
+    if (node.equals(leader())) {
+      return "0";
+    }
+    return peer == null
+        ? "?"
+        : Long.toString(Math.max(0, report.protocol().lastSlot() - peer.matchSlot()));
+  }
+
+  /** Whether replicas come and go by being started and stopped. */
+  boolean isOpen() {
+    return report.backend().equals("s3");
+  }
+
+  String since() {
+    if (isOpen()) {
+      return "members come and go by being started and stopped";
+    }
+    return view.slot() == 0
+        ? "nobody came or went since the group was founded"
+        : "members since log entry " + view.slot();
+  }
+
+  /** Which voters could fail now, one of them, without stopping the group. */
+  List<NodeId> expendable() {
+    List<NodeId> may = new ArrayList<>();
+    for (NodeId node : configuration().voters()) {
+      if (!isAlive(node)) {
+        continue; // it has failed
+      }
+      boolean others =
+          isOpen()
+              ? members().stream().anyMatch(m -> !m.node().equals(node) && isAlive(m.node()))
+              : configuration().quorumHolds(voter -> !voter.equals(node) && isAlive(voter));
+      if (others) {
+        may.add(node);
+      }
+    }
+    return may;
+  }
+
+  String mayFail() {
+    List<String> names = expendable().stream().map(NodeId::value).toList();
+    return names.isEmpty()
+        ? "none of the voters may fail now"
+        : "one of these may fail now: " + String.join(", ", names);
+  }
+}

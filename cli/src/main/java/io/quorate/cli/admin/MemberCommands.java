@@ -1,0 +1,224 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.api.NodeId;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Table;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberChange;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin members}, {@code add}, {@code replace}, {@code remove}, {@code move}. */
+final class MemberCommands {
+  private MemberCommands() {}
+
+  /** {@code quorate admin members}. */
+  @Command(
+      name = "members",
+      mixinStandardHelpOptions = true,
+      description = "Shows who is in the group, and who could fail now without stopping it.")
+  static final class Members implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private GroupOptions group;
+
+    @Option(names = "--json", description = "One JSON object instead of a table.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      try (QuorateClient client = group.connect()) {
+        LeaderView picture = LeaderView.of(client, group.timeout());
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+          out.println(json(picture));
+        } else {
+          Table table = new Table("NODE", "ADDRESS", "PART", "BEHIND", "HEARD");
+          for (Member member : picture.members()) {
+            table.add(
+                member.node().value(),
+                picture.address(member),
+                member.part().word(),
+                picture.behind(member.node()),
+                picture.isAlive(member.node()) ? "yes" : "no");
+          }
+          table.print(out);
+          out.println(picture.since() + "; " + picture.mayFail());
+        }
+        out.flush();
+        return 0;
+      }
+    }
+
+    private static ObjectNode json(LeaderView picture) {
+      ObjectNode object = Json.object();
+      object.put("leader", picture.leader().value());
+      object.put("since_slot", picture.view().slot());
+      ArrayNode members = object.putArray("members");
+      for (Member member : picture.members()) {
+        members
+            .addObject()
+            .put("node", member.node().value())
+            .put("address", picture.address(member))
+            .put("part", member.part().word())
+            .put("behind", picture.behind(member.node()))
+            .put("alive", picture.isAlive(member.node()));
+      }
+      ArrayNode may = object.putArray("may_fail");
+      picture.expendable().forEach(node -> may.add(node.value()));
+      return object;
+    }
+  }
+
+  /** What all changes have in common. */
+  abstract static class Change implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private GroupOptions group;
+
+    @Option(names = "--force", description = "Do it although the group may stop by it.")
+    private boolean force;
+
+    @Option(names = "--dry-run", description = "Say what would happen, and change nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--json", description = "One JSON object when it is done.")
+    private boolean json;
+
+    abstract MemberChange change();
+
+    @Override
+    public Integer call() throws InterruptedException {
+      MemberChange change = change();
+      try (QuorateClient client = group.connect()) {
+        MemberProgress progress =
+            new MemberProgress(client, change, group.timeout(), spec.commandLine());
+        return dryRun ? progress.wouldDo(force) : progress.run(force, json);
+      }
+    }
+  }
+
+  /** A node with its address, as in {@code n4=10.0.0.4:7101}. */
+  record Place(NodeId node, String address) {
+    static Place parse(String text) {
+      int equals = text.indexOf('=');
+      try {
+        if (equals > 0) {
+          return new Place(
+              NodeId.of(text.substring(0, equals)),
+              Endpoint.parse(text.substring(equals + 1)).toString());
+        }
+      } catch (IllegalArgumentException e) {
+        throw CommandFailure.wrongUse("\"" + text + "\": " + e.getMessage());
+      }
+      throw CommandFailure.wrongUse(
+          "\"" + text + "\" must name a node and where it listens, as in n4=10.0.0.4:7101");
+    }
+  }
+
+  private static NodeId node(String name) {
+    try {
+      return NodeId.of(name);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** {@code quorate admin add}. */
+  @Command(
+      name = "add",
+      mixinStandardHelpOptions = true,
+      description = "Takes a new replica into the group; start it with quorate serve --join.",
+      footer = {
+        "",
+        "It gets a copy of the data first, and a vote once it has caught up. That goes on by"
+            + " itself, also when this command is interrupted."
+      })
+  static final class Add extends Change {
+    @Parameters(paramLabel = "<node=host:port>", description = "The new one, and its address.")
+    private String place;
+
+    @Option(
+        names = "--learner",
+        description = "It never gets a vote: a copy for bounded and local reads.")
+    private boolean learner;
+
+    @Override
+    MemberChange change() {
+      Place given = Place.parse(place);
+      return new MemberChange.Add(given.node(), given.address(), learner);
+    }
+  }
+
+  /** {@code quorate admin replace}. */
+  @Command(
+      name = "replace",
+      mixinStandardHelpOptions = true,
+      description = "Lets a new replica take the place of another one, dead or alive.",
+      footer = {
+        "",
+        "The new one gets a copy of the data first; then it gets the vote of the old one, in one"
+            + " step. Start it with quorate serve --join."
+      })
+  static final class Replace extends Change {
+    @Parameters(index = "0", paramLabel = "<node>", description = "The one that goes.")
+    private String gone;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "<node=host:port>",
+        description = "The new one, and its address.")
+    private String place;
+
+    @Override
+    MemberChange change() {
+      Place given = Place.parse(place);
+      return new MemberChange.Replace(node(gone), given.node(), given.address());
+    }
+  }
+
+  /** {@code quorate admin remove}. */
+  @Command(
+      name = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Removes a replica from the group; its process ends by itself.")
+  static final class Remove extends Change {
+    @Parameters(paramLabel = "<node>", description = "The one that goes.")
+    private String gone;
+
+    @Override
+    MemberChange change() {
+      return new MemberChange.Remove(node(gone));
+    }
+  }
+
+  /** {@code quorate admin move}. */
+  @Command(
+      name = "move",
+      mixinStandardHelpOptions = true,
+      description = "Tells the group that a replica has another address.")
+  static final class Move extends Change {
+    @Parameters(index = "0", paramLabel = "<node>", description = "The one that moves.")
+    private String moved;
+
+    @Parameters(index = "1", paramLabel = "<host:port>", description = "Where it listens then.")
+    private String address;
+
+    @Override
+    MemberChange change() {
+      return new MemberChange.Move(node(moved), Place.parse(moved + "=" + address).address());
+    }
+  }
+}

@@ -1,0 +1,230 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.api.NodeId;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.Overloaded;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.Json;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.ChangeRules;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.Part;
+import io.quorate.node.QuorateClient;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine;
+
+/** One change of the members, from the request until the group has made it whole. */
+final class MemberProgress {
+  private static final long LOOK_MILLIS = 100;
+
+  private final QuorateClient client;
+  private final MemberChange change;
+  private final Duration timeout;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private String told = "";
+  private boolean unclear;
+
+  MemberProgress(
+      QuorateClient client, MemberChange change, Duration timeout, CommandLine commandLine) {
+    this.client = client;
+    this.change = change;
+    this.timeout = timeout;
+    this.out = commandLine.getOut();
+    this.err = commandLine.getErr();
+  }
+
+  /** Says what would happen; 1 if it would be refused. */
+  int wouldDo(boolean forced) {
+    LeaderView picture = LeaderView.of(client, timeout);
+    if (picture.isOpen()) {
+      throw CommandFailure.failed(
+          "would be refused: with backend = s3 replicas "
+              + picture.since().replaceFirst("members ", ""));
+    }
+    Configuration now = picture.configuration();
+    requireFreeAddress(picture);
+    String objection = ChangeRules.objection(now, change, forced, picture::isAlive);
+    if (objection != null) {
+      throw CommandFailure.failed("would be refused: " + objection);
+    }
+    Configuration begun = ChangeRules.begun(now, change);
+    Configuration end = ChangeRules.course(begun).getLast();
+    out.println("now: " + now);
+    if (!begun.equals(now)) {
+      out.println("at once: " + begun);
+    }
+    if (!end.equals(begun)) {
+      out.println("in the end: " + end);
+    }
+    if (change instanceof MemberChange.Move move) {
+      out.println(
+          "%s would be looked for at %s instead of %s"
+              .formatted(move.node(), move.address(), picture.addresses().get(move.node())));
+    }
+    out.println("nothing was changed");
+    out.flush();
+    return 0;
+  }
+
+  /** Founders' addresses are in no log, so their leader cannot tell. */
+  private void requireFreeAddress(LeaderView picture) {
+    List<Member> members =
+        picture.members().stream()
+            .map(member -> new Member(member.node(), member.part(), picture.address(member)))
+            .toList();
+    String taken = ChangeRules.taken(members, change);
+    if (taken != null) {
+      throw CommandFailure.failed(taken);
+    }
+  }
+
+  /** Asks for the change, and follows it as long as anything moves. */
+  int run(boolean forced, boolean json) throws InterruptedException {
+    long patienceNanos = timeout.toNanos();
+    long movedNanos = System.nanoTime();
+    boolean asked = false;
+    String state = "";
+    while (System.nanoTime() - movedNanos < patienceNanos) {
+      LeaderView picture = LeaderView.look(client, timeout);
+      if (picture != null) {
+        if (asked && isDone(picture)) {
+          return done(picture, json);
+        }
+        if (!asked) {
+          requireFreeAddress(picture);
+          asked = ask(picture, forced);
+        }
+        String now = asked ? state(picture) : picture.leader() + ", who leads, is asked";
+        if (!now.equals(state)) {
+          state = now;
+          movedNanos = System.nanoTime();
+          tell(now, json);
+        }
+      }
+      Thread.sleep(LOOK_MILLIS);
+    }
+    if (asked) {
+      throw CommandFailure.failed(
+          "nothing has moved for "
+              + Formats.time(timeout)
+              + ": "
+              + state
+              + ". It goes on by itself once it can; see quorate admin members");
+    }
+    if (unclear) {
+      throw CommandFailure.failed(
+          "no leader confirmed the request within "
+              + Formats.time(timeout)
+              + ", so the change may still happen; see quorate admin members");
+    }
+    LeaderView leads = LeaderView.of(client, timeout);
+    throw CommandFailure.failed(
+        leads.leader()
+            + " did not take the request within "
+            + Formats.time(timeout)
+            + "; nothing was changed");
+  }
+
+  /**
+   * Whether the group has heard the request; a leader that cannot do it yet is asked again, and so
+   * is the next one, if nobody knows what became of it. Then a refusal may well mean that it was
+   * heard the first time.
+   */
+  private boolean ask(LeaderView picture, boolean forced) {
+    Configuration from = picture.configuration();
+    try {
+      client.changeMembers(picture.leader(), new ChangeRequest(change, from, forced)).join();
+      return true;
+    } catch (CompletionException e) {
+      Throwable cause = Failures.unwrap(e);
+      if (cause instanceof Indeterminate) {
+        unclear = true;
+        return false;
+      }
+      if (cause instanceof NotLeader || cause instanceof Overloaded) {
+        return false;
+      }
+      if (unclear) {
+        return true;
+      }
+      throw CommandFailure.failed(String.valueOf(cause.getMessage()));
+    }
+  }
+
+  private boolean isDone(LeaderView picture) {
+    Configuration now = picture.configuration();
+    Member member = now.member(change.node());
+    if (now.isJoint()) {
+      return false;
+    }
+    return switch (change) {
+      case MemberChange.Add add ->
+          member != null
+              && member.part() == (add.learner() ? Part.LEARNER : Part.VOTER)
+              && picture.isAlive(add.node());
+      case MemberChange.Replace replace ->
+          member != null && member.part() == Part.VOTER && !now.has(replace.gone());
+      case MemberChange.Remove remove -> member == null;
+      case MemberChange.Move move -> member != null && member.address().equals(move.address());
+    };
+  }
+
+  private String state(LeaderView picture) {
+    NodeId node = change.node();
+    Member member = picture.configuration().member(node);
+    if (member == null) {
+      return node + " is not in the group";
+    }
+    String what = node + " is " + member.part().word();
+    if (member.part() != Part.JOINING && member.part() != Part.LEARNER) {
+      return what;
+    }
+    return picture.isAlive(node)
+        ? what + ", " + picture.behind(node) + " log entries behind"
+        : what + ", but does not answer: start it with quorate serve --join";
+  }
+
+  private void tell(String state, boolean json) {
+    if (!json && !state.equals(told)) {
+      told = state;
+      err.println(state);
+      err.flush();
+    }
+  }
+
+  private int done(LeaderView picture, boolean json) {
+    if (json) {
+      ObjectNode object = Json.object();
+      object.put("members", picture.configuration().toString());
+      object.put("since_slot", picture.view().slot());
+      out.println(object);
+    } else {
+      out.println("the group has " + picture.configuration() + sentence());
+    }
+    out.flush();
+    return 0;
+  }
+
+  private String sentence() {
+    return switch (change) {
+      case MemberChange.Remove remove ->
+          "; " + remove.node() + " ends by itself, and its folder is of no more use";
+      case MemberChange.Replace replace ->
+          "; " + replace.gone() + " ends by itself if it still runs";
+      case MemberChange.Add add -> "";
+      case MemberChange.Move move -> "; " + move.node() + " is now looked for at " + move.address();
+    };
+  }
+}

@@ -1,0 +1,118 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Confirmation;
+import io.quorate.core.apply.CommandId;
+import io.quorate.core.apply.LoggedCommand;
+import io.quorate.node.SkipList;
+import io.quorate.node.StoredCommands;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin skip}: makes the replicas skip a command that crashes the state machine. */
+@Command(
+    name = "skip",
+    mixinStandardHelpOptions = true,
+    description = "Configures the replicas to skip a command that crashes the state machine.",
+    footer = {
+      "",
+      "Adds the id to state-machine.skip in the configuration file. Give that setting to all"
+          + " replicas, and restart them. See docs/upgrading.md."
+    })
+final class SkipCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "<id>",
+      description = "The id from the replica's error message, such as 4711-9f3a12c4.")
+  private String text;
+
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "<file>",
+      description = "The configuration file to change.")
+  private Path config;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws IOException {
+    CommandId id = parseId();
+    SkipList skipped = SkipList.read(config);
+    PrintWriter out = spec.commandLine().getOut();
+    if (skipped.contains(id)) {
+      out.println(config + " already skips " + id + ".");
+    } else {
+      showCommand(id, out);
+      out.println(
+          "Command " + id.index() + " will never be applied, and its caller gets a failure.");
+      out.println("Skip it only if no replica has applied it. Otherwise the replicas diverge.");
+      if (!yes) {
+        Confirmation.require("Type yes to continue: ", out);
+      }
+      add(skipped, id);
+      out.println("Updated " + config + ".");
+    }
+    out.println("Give this setting to all replicas, including future ones, and restart them:");
+    out.println("  " + skipped.lineWith(id));
+    out.flush();
+    return 0;
+  }
+
+  private CommandId parseId() {
+    try {
+      return CommandId.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** One match is enough, since another log may have an uncommitted command at the same index. */
+  private void showCommand(CommandId id, PrintWriter out) {
+    List<String> problems = new ArrayList<>();
+    List<LoggedCommand> found = StoredCommands.find(config, id.index(), problems::add);
+    Optional<LoggedCommand> match = found.stream().filter(each -> each.id().equals(id)).findFirst();
+    if (match.isPresent()) {
+      new CommandListing(out).accept(match.get());
+    } else if (found.isEmpty()) {
+      out.println("The id was not checked: no log that can be read from here has this index.");
+      problems.forEach(problem -> out.println("  " + problem));
+    } else {
+      throw CommandFailure.wrongUse(
+          "the checksum of "
+              + id
+              + " does not match: the command at that index has the id "
+              + found.getFirst().id()
+              + ". Copy the id from the replica's error message");
+    }
+  }
+
+  private void add(SkipList skipped, CommandId id) {
+    try {
+      skipped.add(id);
+    } catch (IOException e) {
+      String reason = e.getClass() == IOException.class ? e.getMessage() : e.toString();
+      throw CommandFailure.failed(
+          "cannot update "
+              + config
+              + ": "
+              + reason
+              + ". Add this line at the end of the file of all replicas, and restart them: "
+              + skipped.lineWith(id));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import io.quorate.api.error.ConsensusException;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.Json;
+import io.quorate.node.GroupAdmin;
+import io.quorate.node.QuorateClient;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin upgrade}: activates a version of the state machine. */
+@Command(
+    name = "upgrade",
+    mixinStandardHelpOptions = true,
+    description = "Activates a new version of the state machine.",
+    footer = {
+      "",
+      "Needed with state-machine.upgrade = manual, or while a voter is down. It cannot be undone:"
+          + " code that is older than the active version stops. See docs/upgrading.md."
+    })
+final class UpgradeCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private GroupOptions group;
+
+  @Option(
+      names = "--to",
+      paramLabel = "<version>",
+      description = "The version to activate; default: the highest that any voter supports.")
+  private @Nullable Integer to;
+
+  @Option(names = "--force", description = "Proceed even if the version of a voter is unknown.")
+  private boolean force;
+
+  @Option(names = "--dry-run", description = "Check the upgrade, but change nothing.")
+  private boolean dryRun;
+
+  @Option(names = "--json", description = "Print one JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    if (to != null && to < 1) {
+      throw CommandFailure.wrongUse("--to must be 1 or higher, was " + to);
+    }
+    GroupAdmin.VersionChange result = send(to == null ? 0 : to);
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(
+          Json.object().put("dry_run", dryRun).put("from", result.from()).put("to", result.to()));
+    } else if (result.from() == result.to()) {
+      out.println("version " + result.to() + " is already active");
+    } else if (dryRun) {
+      out.println(
+          "version "
+              + result.to()
+              + " can replace version "
+              + result.from()
+              + "; nothing was changed");
+    } else {
+      out.println("version " + result.to() + " is now active (was " + result.from() + ")");
+    }
+    out.flush();
+    return 0;
+  }
+
+  private GroupAdmin.VersionChange send(int version) {
+    try (QuorateClient client = group.connect()) {
+      GroupAdmin admin = force ? client.admin().forced() : client.admin();
+      return (dryRun ? admin.checkUpgrade(version) : admin.upgrade(version)).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ConsensusException failure) {
+        // The client retries this like a read, so a timeout wrongly looks like NOT_APPLIED.
+        throw CommandFailure.failed(
+            failure.getMessage() + ". Run quorate status to see each replica's version");
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,24 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.bench;
+
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Calls a second on the command line: {@code 200}, {@code 200/s}. */
+final class RateConverter implements ITypeConverter<Integer> {
+  private static final Pattern PER_SECOND =
+      Pattern.compile("\\s*/\\s*(s|sec|second)$", Pattern.CASE_INSENSITIVE);
+
+  @Override
+  public Integer convert(String value) {
+    String number = PER_SECOND.matcher(value.strip()).replaceFirst("");
+    try {
+      return Integer.valueOf(number);
+    } catch (NumberFormatException e) {
+      throw new TypeConversionException(
+          "\"" + value + "\" is no rate: give calls a second, such as 200/s");
+    }
+  }
+}

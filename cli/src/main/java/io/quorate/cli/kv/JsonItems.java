@@ -1,0 +1,174 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.kv;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.quorate.cli.kv.FileSource.Items;
+import io.quorate.cli.kv.FileSource.WrongItem;
+import io.quorate.samples.kv.KvResult.Item;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Objects with a key and a value, one after the other or in one array. A value that is no text is
+ * its JSON text: numbers have the digits that they have in the file.
+ */
+final class JsonItems implements Items {
+  private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"b\"}";
+
+  /** What {@code kv scan --json} prints beside key and value. */
+  private static final String REVISION = "revision";
+
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNumberLength(Integer.MAX_VALUE).build())
+          .build();
+
+  private final JsonParser parser;
+  private final Set<String> ignored;
+  private boolean inArray;
+  private boolean eachOnItsLine = true;
+  private long begun = 1;
+  private long ended;
+
+  JsonItems(Reader text, Set<String> ignored) throws IOException {
+    this.parser = JSON.createParser(text);
+    this.ignored = ignored;
+  }
+
+  @Override
+  public long line() {
+    return begun;
+  }
+
+  @Override
+  public boolean eachOnItsLine() {
+    return eachOnItsLine;
+  }
+
+  @Override
+  public @Nullable Item next() throws IOException {
+    try {
+      JsonToken token = parser.nextToken();
+      while (token == (inArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
+        inArray = !inArray;
+        token = parser.nextToken();
+      }
+      return token == null ? null : item(token);
+    } catch (JsonProcessingException e) {
+      JsonLocation place = e.getLocation();
+      long line = place == null ? begun : place.getLineNr();
+      throw new WrongItem(
+          line,
+          what(e)
+              + e.getOriginalMessage()
+              + (begun > ended && begun < line ? " (in what begins in line " + begun + ")" : ""));
+    }
+  }
+
+  private static String what(JsonProcessingException e) {
+    if (e instanceof StreamConstraintsException) {
+      return "holds more than any value may have: ";
+    }
+    return e.getOriginalMessage().startsWith("Duplicate") ? "says two things: " : "is not JSON: ";
+  }
+
+  private Item item(JsonToken first) throws IOException {
+    begun = parser.currentTokenLocation().getLineNr();
+    eachOnItsLine &= begun != ended;
+    if (first != JsonToken.START_OBJECT) {
+      throw wrong("must be an object like " + EXAMPLE);
+    }
+    String key = null;
+    String value = null;
+    while (parser.nextToken() != JsonToken.END_OBJECT) {
+      String name = parser.currentName();
+      JsonToken token = parser.nextToken();
+      if (name.equals("key")) {
+        if (token != JsonToken.VALUE_STRING) {
+          throw wrong("must be an object like " + EXAMPLE + ", with a key in quotes");
+        }
+        key = whole(parser.getText());
+      } else if (name.equals("value")) {
+        value = whole(valueText(token));
+      } else if (name.equals(REVISION) || ignored.contains(name)) {
+        parser.skipChildren();
+      } else {
+        throw wrong(
+            "has \""
+                + name
+                + "\", which would not be loaded: it must be an object like "
+                + EXAMPLE
+                + ", or say --ignore "
+                + name);
+      }
+    }
+    if (key == null || value == null) {
+      throw wrong("must be an object like " + EXAMPLE);
+    }
+    ended = parser.currentLocation().getLineNr();
+    return new Item(key, value, 0);
+  }
+
+  private String valueText(JsonToken first) throws IOException {
+    if (first.isScalarValue()) {
+      return parser.getText();
+    }
+    StringWriter text = new StringWriter();
+    try (JsonGenerator out = JSON.createGenerator(text)) {
+      int depth = 0;
+      JsonToken token = first;
+      while (true) {
+        if (token.isNumeric()) {
+          out.writeNumber(parser.getText());
+        } else {
+          out.copyCurrentEvent(parser);
+        }
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+        if (depth == 0) {
+          break;
+        }
+        token = parser.nextToken();
+      }
+    }
+    return text.toString();
+  }
+
+  /** Half a letter, as from a text that was cut, cannot be stored: it would become another one. */
+  private String whole(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char letter = text.charAt(i);
+      if (Character.isHighSurrogate(letter)
+          && i + 1 < text.length()
+          && Character.isLowSurrogate(text.charAt(i + 1))) {
+        i++;
+      } else if (Character.isSurrogate(letter)) {
+        throw wrong(
+            "has half a letter, \\u" + Integer.toHexString(letter) + ", without its other half");
+      }
+    }
+    return text;
+  }
+
+  private WrongItem wrong(String what) {
+    return new WrongItem(begun, what);
+  }
+
+  @Override
+  public void close() throws IOException {
+    parser.close();
+  }
+}

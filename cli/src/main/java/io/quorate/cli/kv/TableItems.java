@@ -1,0 +1,272 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.kv;
+
+import io.quorate.cli.kv.FileSource.Items;
+import io.quorate.cli.kv.FileSource.WrongItem;
+import io.quorate.samples.kv.KvResult.Item;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rows of a table with the columns key and value, as spreadsheets and databases save it (RFC 4180):
+ * separated by commas, semicolons or tabs, whichever the header has. Above the header may stand a
+ * title, and Excel's own {@code sep=;}.
+ */
+final class TableItems implements Items {
+  private static final List<Character> SEPARATORS = List.of(',', ';', '\t');
+  private static final int TITLE_LINES_MAX = 20;
+
+  /** More than any command may have: the closing quote is missing. */
+  private static final int CELL_LETTERS_MAX = 1 << 24;
+
+  private static final int END = -1;
+
+  private final BufferedReader text;
+  private final Set<String> ignored;
+  private final List<String> names = new ArrayList<>();
+  private char separator;
+
+  /** Whether spaces stand beside the separators for the eye only, as they do in the header. */
+  private boolean spaced;
+
+  private long line = 1;
+  private long begun;
+
+  TableItems(BufferedReader text, Set<String> ignored) throws IOException {
+    this.text = text;
+    this.ignored = ignored;
+    readHeader();
+  }
+
+  @Override
+  public long line() {
+    return begun;
+  }
+
+  @Override
+  public boolean eachOnItsLine() {
+    return true;
+  }
+
+  private void readHeader() throws IOException {
+    List<String> above = new ArrayList<>();
+    String first = null;
+    while (above.size() <= TITLE_LINES_MAX) {
+      String header = text.readLine();
+      if (header == null) {
+        break;
+      }
+      for (char each : SEPARATORS) {
+        List<String> found = split(header, each);
+        if (found.contains("key") && found.contains("value")) {
+          separator = each;
+          begun = line;
+          spaced = header.matches(".*[" + each + "] +[^ ].*");
+          refuseRowsAbove(above);
+          take(found);
+          line++;
+          return;
+        }
+      }
+      above.add(header);
+      first = first == null && !header.isBlank() ? header : first;
+      line++;
+    }
+    line = above.indexOf(first) + 1L;
+    throw new WrongItem(
+        line,
+        "is neither an object like {\"key\":\"a\",\"value\":\"b\"} nor the header of a table with"
+            + " the columns key and value: "
+            + excerpt(String.valueOf(first)));
+  }
+
+  /** A line of the header, in lower case and without quotes and spaces. */
+  private static List<String> split(String line, char separator) {
+    return Arrays.stream(line.split("[" + separator + "]", -1))
+        .map(cell -> cell.strip().replaceAll("^\"(.*)\"$", "$1").strip().toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  /** A title is no loss, a row is. */
+  private void refuseRowsAbove(List<String> above) {
+    for (int i = 0; i < above.size(); i++) {
+      String row = above.get(i);
+      boolean declares = row.strip().toLowerCase(Locale.ROOT).startsWith("sep=");
+      long cells = split(row, separator).stream().filter(cell -> !cell.isEmpty()).count();
+      if (cells > 1 && !declares) {
+        throw new WrongItem(
+            i + 1L,
+            "stands above the header in line "
+                + begun
+                + " and would not be loaded: "
+                + excerpt(row));
+      }
+    }
+  }
+
+  private void take(List<String> header) {
+    for (String name : header) {
+      boolean wanted = name.equals("key") || name.equals("value");
+      if (wanted && names.contains(name)) {
+        throw new WrongItem(begun, "names the column " + name + " twice");
+      }
+      if (!wanted && !name.isEmpty() && !name.equals("revision") && !isIgnored(name)) {
+        throw new WrongItem(
+            begun,
+            "has the column \""
+                + name
+                + "\", which would not be loaded: leave only key and value, or say --ignore "
+                + name);
+      }
+      names.add(name);
+    }
+  }
+
+  private boolean isIgnored(String name) {
+    return ignored.stream().anyMatch(name::equalsIgnoreCase);
+  }
+
+  @Override
+  public @Nullable Item next() throws IOException {
+    List<String> cells = new ArrayList<>();
+    do {
+      cells.clear();
+      begun = line;
+      if (!readRow(cells)) {
+        return null;
+      }
+    } while (cells.stream().allMatch(String::isBlank));
+    for (int i = 0; i < cells.size(); i++) {
+      if ((i >= names.size() || names.get(i).isEmpty()) && !cells.get(i).isBlank()) {
+        throw new WrongItem(
+            begun,
+            "has more cells than the header: "
+                + excerpt(cells.get(i))
+                + " belongs to no column; a text with a separator in it wants quotes around it");
+      }
+    }
+    if (IntStream.range(0, cells.size())
+        .allMatch(i -> cells.get(i).strip().equalsIgnoreCase(names.get(i)))) {
+      throw new WrongItem(begun, "repeats the header: take it out, if two files were joined");
+    }
+    int key = names.indexOf("key");
+    int value = names.indexOf("value");
+    if (cells.size() <= Math.max(key, value)) {
+      throw new WrongItem(
+          begun, "has " + cells.size() + " of the " + names.size() + " cells that the header has");
+    }
+    if (cells.get(key).isEmpty()) {
+      throw new WrongItem(begun, "has a value without a key");
+    }
+    return new Item(cells.get(key), cells.get(value), 0);
+  }
+
+  /** Reads up to the end of a row; false if there is none. */
+  private boolean readRow(List<String> cells) throws IOException {
+    int end = separator;
+    while (end == separator) {
+      StringBuilder cell = new StringBuilder();
+      end = readCell(cell);
+      if (end == END && cells.isEmpty() && cell.isEmpty()) {
+        return false;
+      }
+      cells.add(cell.toString());
+    }
+    return true;
+  }
+
+  /** Reads a cell and what ends it: a separator, a line end as {@code \n}, or the end. */
+  private int readCell(StringBuilder cell) throws IOException {
+    int letter = text.read();
+    while (letter == ' ') {
+      cell.append(' ');
+      letter = text.read();
+    }
+    if (letter == '"') {
+      cell.setLength(0);
+      return readQuoted(cell);
+    }
+    while (letter != separator && letter != '\n' && letter != '\r' && letter != END) {
+      append(cell, letter, line);
+      letter = text.read();
+    }
+    if (spaced) {
+      String stripped = cell.toString().strip();
+      cell.setLength(0);
+      cell.append(stripped);
+    }
+    return lineEnd(letter);
+  }
+
+  private int readQuoted(StringBuilder cell) throws IOException {
+    long opened = line;
+    while (true) {
+      int letter = text.read();
+      if (letter == '"') {
+        text.mark(1);
+        if (text.read() != '"') {
+          text.reset();
+          return afterQuote();
+        }
+      } else if (letter == END) {
+        throw new WrongItem(opened, "opens a quote that is never closed");
+      } else if (letter == '\n') {
+        line++;
+      }
+      append(cell, letter, opened);
+    }
+  }
+
+  private int afterQuote() throws IOException {
+    int letter = text.read();
+    while (letter == ' ') {
+      letter = text.read();
+    }
+    if (letter != separator && letter != '\n' && letter != '\r' && letter != END) {
+      throw new WrongItem(
+          line,
+          "has text behind a closing quote: within quotes, a quote is written twice, as in"
+              + " \"5\"\" pipe\"");
+    }
+    return lineEnd(letter);
+  }
+
+  private int lineEnd(int letter) throws IOException {
+    if (letter != '\n' && letter != '\r') {
+      return letter;
+    }
+    line++;
+    if (letter == '\r') {
+      text.mark(1);
+      if (text.read() != '\n') {
+        text.reset();
+      }
+    }
+    return '\n';
+  }
+
+  private static void append(StringBuilder cell, int letter, long opened) {
+    if (cell.length() >= CELL_LETTERS_MAX) {
+      throw new WrongItem(
+          opened, "has a text that is longer than any value may be: is a closing quote missing?");
+    }
+    cell.append((char) letter);
+  }
+
+  private static String excerpt(String text) {
+    return '"' + (text.length() > 60 ? text.substring(0, 60) + "…" : text) + '"';
+  }
+
+  @Override
+  public void close() throws IOException {
+    text.close();
+  }
+}

@@ -1,0 +1,47 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.ProgressBar;
+import io.quorate.cli.support.Terminal;
+import io.quorate.node.backup.BackupProgress;
+import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
+
+/** Shows how far a backup came; from the first byte on, when its size is known. */
+final class BackupProgressBar implements BackupProgress {
+  private final PrintWriter err;
+  private @Nullable ProgressBar bar;
+  private long done;
+
+  BackupProgressBar(PrintWriter err) {
+    this.err = err;
+  }
+
+  @Override
+  public void begins(String what) {
+    if (Terminal.shows()) {
+      err.println(what);
+      err.flush();
+    }
+  }
+
+  @Override
+  public void at(long doneBytes, long totalBytes) {
+    ProgressBar present = bar;
+    if (present == null) {
+      present = new ProgressBar(err, Terminal.shows(), totalBytes, 0, Formats::bytes);
+      bar = present;
+    }
+    done = doneBytes;
+    present.update(doneBytes);
+  }
+
+  void end() {
+    ProgressBar present = bar;
+    if (present != null) {
+      present.end(done);
+    }
+  }
+}

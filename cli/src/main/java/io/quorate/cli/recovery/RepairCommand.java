@@ -1,0 +1,92 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import io.quorate.api.NodeId;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Formats;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.ReplicaRepair;
+import io.quorate.node.backup.BackupProgress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin repair}: gives a diverged replica the state of a healthy peer. */
+@Command(
+    name = "repair",
+    mixinStandardHelpOptions = true,
+    description = "Replaces the state of a stopped, diverged replica with that of a healthy peer.",
+    footer = {
+      "",
+      "Run it on the replica's machine. The replica keeps its log and its votes. If the command is"
+          + " interrupted, run it again. See docs/upgrading.md."
+    })
+public final class RepairCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "<file>",
+      description = "Configuration of the group (HOCON).")
+  private Path config;
+
+  @Option(
+      names = "--node",
+      required = true,
+      paramLabel = "<name>",
+      description = "The replica to repair.")
+  private String node;
+
+  @Option(
+      names = "--from",
+      paramLabel = "<name>",
+      description = "The peer to copy; default: a healthy one, preferably a follower.")
+  private @Nullable String from;
+
+  @Option(
+      names = "--set",
+      paramLabel = "<key=value>",
+      description = "Overrides a setting of the file, as for serve; repeatable.")
+  private Map<String, String> overrides = new LinkedHashMap<>();
+
+  @Override
+  public Integer call() throws IOException {
+    NodeId self = nodeId("--node", node);
+    Optional<NodeId> peer = Optional.ofNullable(from).map(name -> nodeId("--from", name));
+    if (peer.equals(Optional.of(self))) {
+      throw CommandFailure.wrongUse("--from must name another replica than --node");
+    }
+    ReplicaRepair.Result result =
+        ReplicaRepair.run(QuorateConfig.load(config, self, overrides), peer, BackupProgress.NONE);
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf(
+        Locale.ROOT,
+        "%s now has the state of %s up to command %d (%s). Start it again.%n",
+        self,
+        result.peer(),
+        result.index(),
+        Formats.bytes(result.sizeBytes()));
+    out.flush();
+    return 0;
+  }
+
+  private static NodeId nodeId(String option, String name) {
+    try {
+      return NodeId.of(name);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse(option + ": " + e.getMessage());
+    }
+  }
+}

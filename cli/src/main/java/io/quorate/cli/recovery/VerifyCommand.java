@@ -1,0 +1,67 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import io.quorate.node.Backups;
+import io.quorate.node.backup.BackupManifest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate admin verify}. */
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    description = "Reads a backup to its end and compares all its checksums.",
+    footer = {"", "Ends with 1 if it is damaged, and says what is wrong with it."})
+public final class VerifyCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
+  private String from;
+
+  @Option(
+      names = "--config",
+      paramLabel = "<file>",
+      description = "Configuration that says how a bucket is reached.")
+  private @Nullable Path config;
+
+  @Option(names = "--dry-run", description = "Only read what the backup says of itself.")
+  private boolean dryRun;
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    Path file = config;
+    Backups backups = file == null ? Backups.unconfigured() : Backups.configured(file, Map.of());
+    BackupManifest manifest;
+    if (dryRun) {
+      manifest = backups.describe(from);
+    } else {
+      BackupProgressBar bar = new BackupProgressBar(spec.commandLine().getErr());
+      manifest = backups.verify(from, bar);
+      bar.end();
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(BackupFormats.json(from, manifest).put("verified", !dryRun));
+    } else {
+      out.println(
+          from
+              + (dryRun ? " says that it has " : " is whole: ")
+              + BackupFormats.sentence(manifest));
+    }
+    out.flush();
+    return 0;
+  }
+}

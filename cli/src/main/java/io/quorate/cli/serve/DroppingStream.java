@@ -1,0 +1,125 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Output that nobody waits for. A replica logs on the threads that run the protocol, and a pipe
+ * whose reader hangs is full some day: whoever writes into it then stands still. Here a thread of
+ * its own writes; what it cannot take is dropped, counted, and told as soon as somebody reads.
+ */
+public final class DroppingStream extends OutputStream {
+  /** Writes that may wait; each is a line, or a few. */
+  static final int WRITES_MAX = 1024;
+
+  private static final List<DroppingStream> INSTALLED = new CopyOnWriteArrayList<>();
+  private static final int IDLE_SECONDS = 10;
+  private static final int LAST_WORDS_SECONDS = 2;
+
+  private final OutputStream out;
+  private final Charset charset;
+  private final AtomicLong dropped = new AtomicLong();
+  private final ThreadPoolExecutor writer;
+
+  DroppingStream(OutputStream out, Charset charset) {
+    this.out = out;
+    this.charset = charset;
+    writer =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WRITES_MAX),
+            Thread.ofPlatform().daemon().name("output-", 0).factory());
+    writer.allowCoreThreadTimeOut(true);
+  }
+
+  /** Puts such streams in the place of {@link System#out} and {@link System#err}. */
+  public static void install() {
+    System.setOut(installed(FileDescriptor.out, System.out.charset()));
+    System.setErr(installed(FileDescriptor.err, System.err.charset()));
+  }
+
+  private static PrintStream installed(FileDescriptor descriptor, Charset charset) {
+    DroppingStream stream = new DroppingStream(new FileOutputStream(descriptor), charset);
+    INSTALLED.add(stream);
+    return new PrintStream(stream, true, charset);
+  }
+
+  /** Lets what was written get out before the process ends, if somebody reads it. */
+  public static void drain() {
+    INSTALLED.forEach(DroppingStream::await);
+  }
+
+  @Override
+  public void write(int b) {
+    write(new byte[] {(byte) b}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) {
+    byte[] copy = new byte[length];
+    System.arraycopy(bytes, offset, copy, 0, length);
+    try {
+      writer.execute(() -> pass(copy));
+    } catch (RejectedExecutionException e) {
+      dropped.addAndGet(lines(copy));
+    }
+  }
+
+  private void pass(byte[] bytes) {
+    try {
+      long lost = dropped.get();
+      if (lost > 0) {
+        String told = "quorate: " + lost + " lines were dropped here: nobody read them in time";
+        out.write((told + System.lineSeparator()).getBytes(charset));
+        dropped.addAndGet(-lost);
+      }
+      out.write(bytes);
+      out.flush();
+    } catch (IOException e) {
+      dropped.addAndGet(lines(bytes)); // the reader has gone; a named pipe may get another one
+    }
+  }
+
+  private static long lines(byte[] bytes) {
+    long lines = 0;
+    for (byte b : bytes) {
+      lines += b == '\n' ? 1 : 0;
+    }
+    return lines;
+  }
+
+  void await() {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_WORDS_SECONDS);
+    FutureTask<Boolean> end = new FutureTask<>(() -> true);
+    try {
+      // The executor would refuse it while the queue is full, when most is left to write.
+      if (writer.getQueue().offer(end, LAST_WORDS_SECONDS, TimeUnit.SECONDS)) {
+        writer.prestartCoreThread();
+        end.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // Nobody reads.
+    }
+  }
+}

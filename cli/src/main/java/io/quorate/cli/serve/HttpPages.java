@@ -1,0 +1,161 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.api.error.Closed;
+import io.quorate.bench.compare.Prices;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.Json;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.micrometer.ReplicaMetrics;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a served replica tells monitoring systems over HTTP. */
+final class HttpPages implements AutoCloseable {
+  private static final String JSON = "application/json";
+  private static final String TEXT = "text/plain; charset=utf-8";
+  private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
+  /** The replica, once there is one. */
+  private record Shown(QuorateNode node, BooleanSupplier ending) {}
+
+  private record Page(int status, String type, String text) {}
+
+  private final HttpServer server;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private volatile @Nullable Shown shown;
+
+  private HttpPages(HttpServer server) {
+    this.server = server;
+  }
+
+  /**
+   * Begins to answer; before there is a replica, that it starts.
+   *
+   * @throws StartException the address cannot be used
+   */
+  static HttpPages open(Endpoint at) {
+    HttpPages pages;
+    try {
+      pages = new HttpPages(HttpServer.create(new InetSocketAddress(at.host(), at.port()), 0));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(
+          "cannot answer HTTP on "
+              + at
+              + ": "
+              + e.getMessage()
+              + "; set quorate.http to a free port of this machine, or leave it out",
+          e);
+    }
+    pages.server.setExecutor(pages.threads);
+    pages.server.createContext("/", pages::answer);
+    pages.server.start();
+    return pages;
+  }
+
+  /**
+   * Tells of this replica from now on.
+   *
+   * @param ending whether it is about to end
+   */
+  void show(QuorateNode node, BooleanSupplier ending) {
+    Prices prices = Prices.shipped("standard");
+    new ReplicaMetrics(node, prices::dollars).bindTo(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    shown = new Shown(node, ending);
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Page page = page(exchange.getRequestMethod(), exchange.getRequestURI().getPath());
+      byte[] body = page.text.getBytes(StandardCharsets.UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", page.type);
+      boolean head = exchange.getRequestMethod().equals("HEAD");
+      exchange.sendResponseHeaders(page.status, head ? -1 : body.length);
+      if (!head) {
+        exchange.getResponseBody().write(body);
+      }
+    }
+  }
+
+  private Page page(String method, String path) {
+    if (!method.equals("GET") && !method.equals("HEAD")) {
+      return new Page(405, TEXT, "only GET is answered here\n");
+    }
+    return switch (path) {
+      case "/metrics" -> new Page(200, PROMETHEUS, registry.scrape());
+      case "/health" -> state(false);
+      case "/ready" -> state(true);
+      default -> new Page(404, TEXT, "there are /metrics, /health and /ready\n");
+    };
+  }
+
+  /**
+   * How the replica is.
+   *
+   * @param forClients whether clients are to be served; otherwise a replica that only lacks a
+   *     leader is well, since it cannot help that
+   */
+  private Page state(boolean forClients) {
+    Shown present = shown;
+    if (present == null) {
+      return state(!forClients, "is starting", null);
+    }
+    try {
+      ReplicaReport report = present.node.status();
+      boolean ending = present.ending.getAsBoolean();
+      boolean well = forClients ? report.isServed() && !ending : isWell(report);
+      return state(well, ending ? "is ending" : report.health(), report);
+    } catch (Closed e) {
+      return state(false, "has ended", null);
+    }
+  }
+
+  private static boolean isWell(ReplicaReport report) {
+    ReplicaStatus status = report.protocol();
+    boolean stopped = status.role() == Role.HALTED || status.phase().equals(ReplicaStatus.ASIDE);
+    return report.healthy() || (status.leader() == null && !stopped);
+  }
+
+  private static Page state(boolean good, String why, @Nullable ReplicaReport report) {
+    ObjectNode json = Json.object().put("ok", good).put("why", why);
+    if (report != null) {
+      ReplicaStatus status = report.protocol();
+      NodeId leader = status.leader();
+      json.put("node", status.self().value())
+          .put("role", Formats.role(status.role()))
+          .put("epoch", status.epoch())
+          .put("leader", leader == null ? null : leader.value());
+    }
+    return new Page(good ? 200 : 503, JSON, json + "\n");
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    threads.shutdownNow();
+    registry.close();
+  }
+}

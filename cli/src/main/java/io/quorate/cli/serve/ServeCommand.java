@@ -1,0 +1,297 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.Formats;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.grpc.EventLoops;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.samples.kv.KvStateMachine;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate serve}: one replica as a process, of the key-value store or a user's service. */
+@Command(
+    name = "serve",
+    mixinStandardHelpOptions = true,
+    description =
+        "Runs one replica, of the key-value store unless told otherwise, until SIGTERM or SIGINT.",
+    footer = {
+      "",
+      "Prints one line on standard output when it is ready to serve. Role changes and faults are"
+          + " logged to standard error; logging.level = debug in the file shows more, at once.",
+      "Ends with 0 after SIGTERM, with 1 if the replica stopped itself because of a fault, with 2"
+          + " if it cannot start with this configuration, port or data directory."
+    })
+public final class ServeCommand implements Callable<Integer> {
+  private static final long FIRST_LOOK_MILLIS = 10;
+  private static final long WATCH_MILLIS = 50;
+  private static final long LOG_LEVEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "<file>",
+      description = "Configuration of the group (HOCON).")
+  private Path config;
+
+  @Option(
+      names = "--node",
+      required = true,
+      paramLabel = "<name>",
+      description = "Which of the members to be.")
+  private String node;
+
+  @Option(
+      names = "--join",
+      arity = "0..1",
+      fallbackValue = "",
+      paramLabel = "<host:port>",
+      description =
+          "Join a group that runs, listening here; without an address, as the configuration says."
+              + " Waits until quorate admin add or replace names this node, unless backend = s3.")
+  private @Nullable String join;
+
+  @Option(
+      names = "--set",
+      paramLabel = "<key=value>",
+      description = "Setting that wins over the file, such as raft.pre-vote=false; repeatable.")
+  private Map<String, String> overrides = new LinkedHashMap<>();
+
+  @Option(
+      names = "--machine",
+      paramLabel = "<class>",
+      description = "Replicate a state machine of your own instead of the key-value store.")
+  private @Nullable String machine;
+
+  @Option(
+      names = "--jars",
+      defaultValue = "",
+      paramLabel = "<path>",
+      description =
+          "Where that class and what it needs are: jars, or folders of them, like a"
+              + " class path.")
+  private String jars;
+
+  @Option(
+      names = "--print-config",
+      description = "Print all settings in force, defaults included, and end.")
+  private boolean printConfig;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    QuorateConfig effective = effective();
+    PrintWriter out = spec.commandLine().getOut();
+    if (printConfig) {
+      out.print(effective.effective());
+      out.flush();
+      return 0;
+    }
+    ServeLog log = ServeLog.begin(config, effective.serve(), () -> effective().serve());
+    try (HttpPages pages = effective.serve().http().map(HttpPages::open).orElse(null)) {
+      return run(effective, log, pages, out);
+    }
+  }
+
+  private int run(QuorateConfig effective, ServeLog log, @Nullable HttpPages pages, PrintWriter out)
+      throws InterruptedException {
+    CountDownLatch ending = new CountDownLatch(1);
+    AtomicBoolean failed = new AtomicBoolean();
+    AtomicReference<@Nullable QuorateNode> started = new AtomicReference<>();
+    Thread hook =
+        new Thread(() -> stop(effective.node(), started.get(), ending, failed), "quorate-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
+    QuorateNode replica;
+    try {
+      StateMachine service = stateMachine();
+      StateMachineLoader.verifySame(effective.dataDirectory(), service);
+      replica = QuorateNode.start(effective, service);
+      started.set(replica);
+      StateMachineLoader.note(effective.dataDirectory(), service);
+    } finally {
+      failed.set(started.get() == null);
+    }
+    if (pages != null) {
+      pages.show(replica, () -> ending.getCount() == 0);
+    }
+    String fault = watch(replica, log, ending, out);
+    if (replica.belonging() == QuorateNode.Belonging.REMOVED) {
+      out.println(
+          effective.node()
+              + " is no longer a member of group "
+              + effective.group()
+              + "; nothing needs "
+              + effective.dataDirectory()
+              + " any more");
+      out.flush();
+      failed.set(true); // the hook has nothing to say
+      replica.close();
+      return 0;
+    }
+    if (fault != null) {
+      failed.set(true);
+      throw CommandFailure.failed(effective.node() + " stopped itself: " + fault);
+    }
+    hook.join();
+    return 0;
+  }
+
+  private StateMachine stateMachine() {
+    return machine == null ? new KvStateMachine() : StateMachineLoader.make(machine, jars);
+  }
+
+  private QuorateConfig effective() {
+    String address = join;
+    if (address == null) {
+      return QuorateConfig.load(config, nodeId(), overrides);
+    }
+    try {
+      Optional<Endpoint> given =
+          address.isEmpty() ? Optional.empty() : Optional.of(Endpoint.parse(address));
+      return QuorateConfig.joining(config, nodeId(), given, overrides);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse("--join: " + e.getMessage());
+    }
+  }
+
+  private NodeId nodeId() {
+    try {
+      return NodeId.of(node);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse("--node: " + e.getMessage());
+    }
+  }
+
+  /** Says when it is ready; returns why the replica halted, or null when it is to end. */
+  private @Nullable String watch(
+      QuorateNode replica, ServeLog log, CountDownLatch ending, PrintWriter out)
+      throws InterruptedException {
+    long started = System.nanoTime();
+    long logLevelRead = started;
+    Readiness readiness = new Readiness();
+    boolean ready = false;
+    boolean complained = false;
+    do {
+      if (System.nanoTime() - logLevelRead >= LOG_LEVEL_NANOS) {
+        logLevelRead = System.nanoTime();
+        log.look();
+      }
+      ReplicaReport report = replica.status();
+      ReplicaStatus status = report.protocol();
+      if (status.role() == Role.HALTED || replica.belonging() == QuorateNode.Belonging.REMOVED) {
+        return status.roleReason();
+      }
+      if (!ready && readiness.isReady(report)) {
+        ready = true;
+        out.println(readyLine(replica, report));
+        out.flush();
+      } else if (!ready && !complained && System.nanoTime() - started > PATIENCE_NANOS) {
+        complained = true;
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(waiting(status, replica));
+        err.flush();
+      }
+    } while (!ending.await(ready ? WATCH_MILLIS : FIRST_LOOK_MILLIS, TimeUnit.MILLISECONDS));
+    return null;
+  }
+
+  private static String waiting(ReplicaStatus status, QuorateNode replica) {
+    QuorateConfig config = replica.config();
+    if (replica.belonging() == QuorateNode.Belonging.WAITS) {
+      return status.self()
+          + " waits to be taken into group "
+          + config.group()
+          + ": run quorate admin add "
+          + status.self()
+          + "="
+          + replica.address()
+          + ", or admin replace";
+    }
+    String suspension = status.details().get(ReplicaReport.SUSPENDED);
+    if (suspension != null) {
+      return status.self() + " is suspended: " + suspension;
+    }
+    if (status.leader() != null && status.role() != Role.RECOVERING) {
+      return status.self() + " is still applying its log";
+    }
+    if (config.backend().equals("s3")) { // it needs nobody else
+      return status.self() + " waits for its object store: " + status.roleReason();
+    }
+    if (status.role() == Role.RECOVERING) {
+      return status.self()
+          + " takes part in nothing until it is mended: "
+          + status.roleReason()
+          + (config.members().size() == 1 ? "; nobody else has it: see quorate admin inspect" : "");
+    }
+    return status.self() + " has no leader yet and waits for a majority: " + status.roleReason();
+  }
+
+  private static String readyLine(QuorateNode replica, ReplicaReport report) {
+    QuorateConfig config = replica.config();
+    ReplicaStatus status = report.protocol();
+    return String.format(
+        Locale.ROOT,
+        "%s is ready: %s in epoch %d, leader %s, group %s (%s), listening at %s, data in %s",
+        config.node(),
+        Formats.role(status.role()),
+        status.epoch(),
+        status.leader(),
+        config.group(),
+        config.backend(),
+        replica.address(),
+        config.dataDirectory());
+  }
+
+  /** On the thread of the signal: drains, then ends the process with 0 instead of the signal's. */
+  private void stop(
+      NodeId self, @Nullable QuorateNode replica, CountDownLatch ending, AtomicBoolean failed) {
+    ending.countDown();
+    try {
+      if (replica != null) { // a start that is not over is cut short, as by a crash
+        replica.close();
+      }
+    } catch (RuntimeException e) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("quorate: " + self + ": " + Failures.sentence(e));
+      err.flush();
+      DroppingStream.drain();
+      Runtime.getRuntime().halt(1);
+    }
+    if (!failed.get()) {
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(self + " has stopped");
+      out.flush();
+      DroppingStream.drain();
+      Runtime.getRuntime().halt(0);
+    }
+    if (replica != null) {
+      EventLoops.shared().shutDown();
+    }
+    DroppingStream.drain();
+  }
+}

@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.api.statemachine.StateMachineNames;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.samples.kv.KvStateMachine;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the state machine that a user wants to run: a class in jars of theirs. */
+final class StateMachineLoader {
+  private static final Logger LOG = LoggerFactory.getLogger(StateMachineLoader.class);
+
+  /** Lies in the data directory and names the state machine that applies its log. */
+  private static final String NOTE = "state-machine";
+
+  private StateMachineLoader() {}
+
+  /**
+   * Refuses to apply a log by another state machine than before: the state would be another one,
+   * and the next snapshot would take the place of the log.
+   */
+  static void verifySame(Path dataDirectory, StateMachine machine) {
+    Path note = dataDirectory.resolve(NOTE);
+    if (!Files.exists(note)) {
+      return; // new, or of an earlier release
+    }
+    try {
+      String before = Files.readString(note).strip();
+      if (!StateMachineNames.matches(before, machine.name())) {
+        throw CommandFailure.wrongUse(
+            dataDirectory
+                + " is the data of "
+                + before
+                + ", this is "
+                + machine.name()
+                + (machine instanceof KvStateMachine
+                    ? ": say --machine, as before"
+                    : ": start that one, or begin anew with another data-dir or group"));
+      }
+    } catch (IOException e) {
+      throw CommandFailure.failed(note + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  /** Notes whose log it is, once that is certain. */
+  static void note(Path dataDirectory, StateMachine machine) {
+    Path note = dataDirectory.resolve(NOTE);
+    try {
+      if (!Files.exists(note)) {
+        Files.writeString(note, machine.name() + System.lineSeparator());
+      }
+    } catch (IOException e) { // it guards against a mistake, no more
+      LOG.warn("{} cannot be written: {}", note, e.getMessage());
+    }
+  }
+
+  /**
+   * Makes one.
+   *
+   * @param name of the class
+   * @param places jars and folders, as a class path has them; a folder with jars stands for these
+   */
+  static StateMachine make(String name, String places) {
+    List<URL> urls = new ArrayList<>();
+    for (String place : places.split(File.pathSeparator, -1)) {
+      if (!place.isBlank()) {
+        add(Path.of(place.strip()), urls);
+      }
+    }
+    // Never closed: the state machine loads classes for as long as the process lives.
+    URLClassLoader loader =
+        new URLClassLoader(
+            "own", urls.toArray(URL[]::new), StateMachineLoader.class.getClassLoader());
+    return make(name, places, loader);
+  }
+
+  private static void add(Path place, List<URL> urls) {
+    if (!Files.exists(place)) {
+      throw CommandFailure.wrongUse("--jars: there is no " + place);
+    }
+    try {
+      urls.add(place.toUri().toURL());
+      if (Files.isDirectory(place)) {
+        try (Stream<Path> inside = Files.list(place)) {
+          for (Path jar :
+              inside.filter(each -> each.toString().endsWith(".jar")).sorted().toList()) {
+            urls.add(jar.toUri().toURL());
+          }
+        }
+      }
+    } catch (MalformedURLException e) {
+      throw new UncheckedIOException(e);
+    } catch (IOException e) {
+      throw CommandFailure.wrongUse("--jars: " + place + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  private static StateMachine make(String name, String places, ClassLoader loader) {
+    try {
+      Class<?> kind = Class.forName(name, true, loader);
+      if (!StateMachine.class.isAssignableFrom(kind)) {
+        throw wrong(name, "does not implement " + StateMachine.class.getName());
+      }
+      return (StateMachine) kind.getConstructor().newInstance();
+    } catch (ClassNotFoundException e) {
+      throw CommandFailure.wrongUse(
+          "--machine: there is no class "
+              + name
+              + (places.isBlank() ? "; say in which jar it is, by --jars" : " in " + places)
+              + "; its name begins with its package, as in example.Accounts");
+    } catch (NoSuchMethodException | InstantiationException | IllegalAccessException e) {
+      throw wrong(name, "must be public, with a public constructor that takes nothing");
+    } catch (InvocationTargetException e) {
+      throw wrong(name, "cannot be made: " + e.getCause());
+    } catch (LinkageError e) {
+      throw wrong(name, "cannot be loaded, a jar of what it needs may be missing: " + e);
+    }
+  }
+
+  private static CommandFailure wrong(String name, String why) {
+    return CommandFailure.wrongUse("--machine: " + name + " " + why);
+  }
+}

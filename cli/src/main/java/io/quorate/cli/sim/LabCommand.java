@@ -1,0 +1,144 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.sim;
+
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.SimpleFileServer;
+import com.sun.net.httpserver.SimpleFileServer.OutputLevel;
+import io.quorate.cli.support.CommandFailure;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate lab}: serves the page on which the protocols run, and opens it. */
+@Command(
+    name = "lab",
+    mixinStandardHelpOptions = true,
+    description = "Shows the protocols at work in a browser: predict, watch, change the story.",
+    footer = {
+      "",
+      "Serves the page on the loopback interface until SIGTERM or SIGINT. It loads nothing from"
+          + " elsewhere: any web server can offer the same folder."
+    })
+public final class LabCommand implements Callable<Integer> {
+  /** Where the page is below the folder of the command: unpacked, checked, or built in haste. */
+  private static final List<String> FOLDERS =
+      List.of("lab", "lab/page/target/fast/web", "lab/page/target/web");
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--port",
+      paramLabel = "<port>",
+      defaultValue = "0",
+      description = "Port to listen at; 0: any that is free (default: ${DEFAULT-VALUE}).")
+  private int port;
+
+  @Option(names = "--no-open", description = "Only say where the page is.")
+  private boolean noOpen;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (port < 0 || port > 65_535) {
+      throw CommandFailure.wrongUse("--port must be between 0 and 65535, was " + port);
+    }
+    HttpServer server = start(page(Path.of(System.getProperty("quorate.root", "."))), port);
+    CountDownLatch ended = new CountDownLatch(1);
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  server.stop(0);
+                  ended.countDown();
+                },
+                "lab-stop"));
+    String address = "http://localhost:" + server.getAddress().getPort() + "/";
+    PrintWriter out = spec.commandLine().getOut();
+    out.println("ready: the lab is at " + address);
+    out.flush();
+    if (!noOpen) {
+      show(address);
+    }
+    ended.await();
+    return 0;
+  }
+
+  /** The newest page there is. */
+  static Path page(Path root) {
+    Path newest = null;
+    for (String folder : FOLDERS) {
+      Path program = root.resolve(folder).resolve("lab.wasm");
+      if (Files.exists(program) && (newest == null || isNewer(program, newest))) {
+        newest = program;
+      }
+    }
+    Path folder = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
+    if (folder == null) {
+      throw CommandFailure.wrongUse(
+          "the page of the lab is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page"
+              + " -am");
+    }
+    return folder;
+  }
+
+  private static boolean isNewer(Path one, Path other) {
+    try {
+      return Files.getLastModifiedTime(one).compareTo(Files.getLastModifiedTime(other)) > 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static HttpServer start(Path folder, int port) {
+    try {
+      HttpServer server =
+          SimpleFileServer.createFileServer(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+              folder,
+              OutputLevel.NONE);
+      server.start();
+      return server;
+    } catch (UncheckedIOException e) {
+      throw CommandFailure.wrongUse(
+          "cannot listen at port "
+              + port
+              + ": "
+              + Objects.requireNonNullElse(e.getCause(), e).getMessage()
+              + "; try --port 0");
+    }
+  }
+
+  /** Whoever has no desktop has read the address. */
+  private static void show(String address) {
+    String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
+    List<String> opener = List.of("xdg-open", address);
+    if (system.contains("mac")) {
+      opener = List.of("open", address);
+    } else if (system.contains("win")) {
+      opener = List.of("rundll32", "url.dll,FileProtocolHandler", address);
+    }
+    try {
+      @Nullable Process unused =
+          new ProcessBuilder(opener)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    } catch (IOException e) {
+      // said above
+    }
+  }
+}

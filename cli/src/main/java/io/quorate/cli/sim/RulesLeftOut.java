@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.sim;
+
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.sim.rule.Rule;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Loads all of Quorate once more, with copies of the protocols whose rules can be left out. They
+ * are among the resources of this module, where nothing else loads them.
+ */
+final class RulesLeftOut extends ClassLoader {
+  private static final String NAME = "rules-left-out";
+  private static final String OURS = "io.quorate.";
+  private static final String COPIES = "rules-left-out/";
+
+  private RulesLeftOut(ClassLoader parent) {
+    super(NAME, parent);
+  }
+
+  /** Whether this class was loaded with the copies. */
+  static boolean isHere() {
+    return NAME.equals(RulesLeftOut.class.getClassLoader().getName());
+  }
+
+  /** Lists the rules, or runs the command with the copies; returns its exit code. */
+  static int run(String rule, CommandSpec command) {
+    if (rule.equals("list")) {
+      PrintWriter out = command.commandLine().getOut();
+      out.print(list());
+      out.flush();
+      return 0;
+    }
+    try {
+      Rule.named(rule);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.wrongUse("--without: " + e.getMessage());
+    }
+    CommandLine root = command.root().commandLine();
+    return execute(root, root.getParseResult().originalArgs().toArray(new String[0]));
+  }
+
+  private static String list() {
+    StringBuilder text = new StringBuilder();
+    for (Rule rule : Rule.values()) {
+      text.append(rule.word())
+          .append(" (")
+          .append(String.join(", ", rule.protocols()))
+          .append("): ")
+          .append(rule.heading())
+          .append("\n  without it ")
+          .append(rule.instead())
+          .append("\n  ")
+          .append(story(rule))
+          .append('\n');
+    }
+    return text.toString();
+  }
+
+  /** What to say of a run in which something went wrong. */
+  static String whatBroke(Rule rule, String failure) {
+    return rule.whyItBroke() + " So this went wrong: " + Rule.plain(failure);
+  }
+
+  /** What to say of runs in which nothing did. */
+  static String nothingBroke(Rule rule) {
+    return "Nothing went wrong without the rule \"%s\" here. Try: %s"
+        .formatted(rule.heading(), story(rule));
+  }
+
+  /** What to run: the story of the rule, where the samples are. */
+  private static String story(Rule rule) {
+    String story = "samples/rules/" + rule.word() + ".txt";
+    boolean isHere = Files.exists(Path.of(System.getProperty("quorate.root", "."), story));
+    return "./quorate sim --without "
+        + rule.word()
+        + (isHere ? " --scenario " + story : " --seed 1..200");
+  }
+
+  private static int execute(CommandLine root, String[] args) {
+    RulesLeftOut loader = new RulesLeftOut(RulesLeftOut.class.getClassLoader());
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      String main = root.getCommand().getClass().getName();
+      Object command = loader.loadClass(main).getMethod("commandLine").invoke(null);
+      return ((CommandLine) command).setOut(root.getOut()).setErr(root.getErr()).execute(args);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("the copies of the protocols cannot be run", e);
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    if (!name.startsWith(OURS)) {
+      return super.loadClass(name, resolve);
+    }
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> known = findLoadedClass(name);
+      return known == null ? findClass(name) : known;
+    }
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    String file = name.replace('.', '/') + ".class";
+    byte[] copy = read(COPIES + file);
+    byte[] bytes = copy == null ? read(file) : copy;
+    if (bytes == null) {
+      throw new ClassNotFoundException(name);
+    }
+    return defineClass(name, bytes, 0, bytes.length);
+  }
+
+  private byte @Nullable [] read(String resource) throws ClassNotFoundException {
+    try (InputStream in = getParent().getResourceAsStream(resource)) {
+      return in == null ? null : in.readAllBytes();
+    } catch (IOException e) {
+      throw new ClassNotFoundException(resource + " cannot be read", e);
+    }
+  }
+}

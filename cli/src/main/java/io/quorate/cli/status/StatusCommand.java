@@ -1,0 +1,355 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.status;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.api.NodeId;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.Json;
+import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.Table;
+import io.quorate.cli.support.TimeConverter;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.metrics.RoleHistory;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate status}: the replicas of a group, as each sees itself. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = "Shows all replicas of a group, those that cannot be reached included.",
+    footer = {
+      "",
+      "LAG counts the log entries that the leader has committed and the replica has not"
+          + " applied.",
+      "VERSION is the highest version that the replica's state machine supports, and ACTIVE the"
+          + " version that it runs.",
+      "Requests to an object store are counted over --over; dollars are what Amazon would"
+          + " bill in an hour of the same load.",
+      "Ends with 1 if no replica that can be reached leads."
+    })
+public final class StatusCommand implements Callable<Integer> {
+  /** How many places in the group people are shown; programs get all. */
+  private static final int ROLES_SHOWN = 3;
+
+  @Spec private CommandSpec spec;
+  @Mixin private GroupOptions group;
+
+  @Option(names = "--json", description = "One JSON object instead of a table.")
+  private boolean json;
+
+  @Option(
+      names = "--over",
+      paramLabel = "<time>",
+      defaultValue = "1s",
+      converter = TimeConverter.class,
+      description =
+          "How long to watch the load of an object store, if the group has one; 0s: since the start"
+              + " of each replica; default ${DEFAULT-VALUE}.")
+  private Duration over;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (QuorateClient client = group.connect()) {
+      Duration patience = group.patience();
+      SortedMap<NodeId, ReplicaResponse> answers = ReplicaResponse.ofAll(client, patience);
+      SortedMap<NodeId, ObjectLoad> loads = new TreeMap<>();
+      if (answers.values().stream().anyMatch(StatusCommand::usesObjects)) {
+        SortedMap<NodeId, ReplicaResponse> earlier = over.isZero() ? new TreeMap<>() : answers;
+        if (!over.isZero()) {
+          Thread.sleep(over.toMillis());
+          answers = ReplicaResponse.ofAll(client, patience);
+        }
+        loads.putAll(loads(earlier, answers));
+      }
+      @Nullable ReplicaReport leader = ReplicaResponse.leader(answers);
+      PrintWriter out = spec.commandLine().getOut();
+      if (json) {
+        out.println(json(answers, client.members(), leader, loads));
+        out.flush();
+      } else {
+        table(answers, client.members(), leader).print(out);
+        printDetails(answers, loads, out);
+      }
+      return leader == null ? 1 : 0;
+    }
+  }
+
+  private static SortedMap<NodeId, ObjectLoad> loads(
+      SortedMap<NodeId, ReplicaResponse> earlier, SortedMap<NodeId, ReplicaResponse> later) {
+    SortedMap<NodeId, ObjectLoad> loads = new TreeMap<>();
+    later.forEach((node, answer) -> {
+      ReplicaReport report = answer.report();
+      ReplicaResponse before = earlier.get(node);
+      ReplicaReport first = before == null ? null : before.report();
+      if (report != null && usesObjects(answer)) {
+        ObjectLoad.between(first == null ? null : first.counters(), report.counters())
+            .ifPresent(load -> loads.put(node, load));
+      }
+    });
+    return loads;
+  }
+
+  /** What only the backend knows of its replicas: below the table, since each has other words. */
+  private static void printDetails(
+      SortedMap<NodeId, ReplicaResponse> answers,
+      SortedMap<NodeId, ObjectLoad> loads,
+      PrintWriter out) {
+    answers.forEach((node, answer) -> {
+      ReplicaReport report = answer.report();
+      if (report == null) {
+        return;
+      }
+      List<String> words = new ArrayList<>();
+      report
+          .protocol()
+          .details()
+          .forEach((name, value) -> words.add(name.replace('_', ' ') + ": " + value));
+      ObjectLoad load = loads.get(node);
+      if (load != null) {
+        words.add(load.sentence());
+      }
+      words.addAll(waiting(report.counters()));
+      lately(report.roles()).ifPresent(words::add);
+      if (!words.isEmpty()) {
+        out.println(node + "  " + String.join("; ", words));
+      }
+    });
+    out.flush();
+  }
+
+  /** The last places in the group, the newest first. */
+  private static Optional<String> lately(List<RoleHistory.Moment> roles) {
+    List<String> words = new ArrayList<>();
+    for (RoleHistory.Moment moment : roles.reversed()) {
+      if (words.size() == ROLES_SHOWN) {
+        break;
+      }
+      RoleChange change = moment.change();
+      words.add(
+          "%s in epoch %s since %s"
+              .formatted(Formats.role(change.role()), change.epoch(), time(moment)));
+    }
+    return words.isEmpty() ? Optional.empty() : Optional.of(String.join(", before ", words));
+  }
+
+  private static String time(RoleHistory.Moment moment) {
+    return Instant.ofEpochMilli(moment.wallMillis()).toString();
+  }
+
+  /** Timers and effects, for groups that have any. */
+  private static List<String> waiting(SortedMap<String, Long> counters) {
+    List<String> words = new ArrayList<>();
+    long effects = counters.getOrDefault("effects_waiting", 0L);
+    if (effects > 0) {
+      Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
+      words.add(Formats.count(effects) + " effects wait, the oldest for " + Formats.time(oldest));
+    }
+    if (counters.containsKey("effects_dead")) {
+      words.add(Formats.count(counters.get("effects_dead")) + " dead letters (admin effects list)");
+    }
+    if (counters.containsKey("backup_age_ms")) {
+      Duration age = Duration.ofMillis(counters.get("backup_age_ms"));
+      words.add("the newest backup is " + Formats.time(age) + " old");
+    } else if (counters.containsKey("backups_failed")) {
+      words.add("there is no backup yet");
+    }
+    if (counters.containsKey("timers")) {
+      words.add(Formats.count(counters.get("timers")) + " timers");
+    }
+    return words;
+  }
+
+  private static Table table(
+      SortedMap<NodeId, ReplicaResponse> answers,
+      SortedMap<NodeId, Endpoint> members,
+      @Nullable ReplicaReport leader) {
+    Table table =
+        new Table(
+            "NODE",
+            "ADDRESS",
+            "ROLE",
+            "EPOCH",
+            "LEADER",
+            "COMMIT",
+            "APPLIED",
+            "LAG",
+            "LOG",
+            "SNAPSHOT",
+            "SESSIONS",
+            "VERSION",
+            "ACTIVE",
+            "HEALTH");
+    for (Map.Entry<NodeId, ReplicaResponse> entry : answers.entrySet()) {
+      String node = entry.getKey().value();
+      String address = String.valueOf(members.get(entry.getKey()));
+      ReplicaReport report = entry.getValue().report();
+      if (report == null) {
+        table.add(
+            node,
+            address,
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            "-",
+            (entry.getValue().isRefusal() ? "refused: " : "unreachable: ")
+                + entry.getValue().failure());
+        continue;
+      }
+      ReplicaStatus status = report.protocol();
+      SnapshotRef snapshot = report.snapshot();
+      table.add(
+          node,
+          address,
+          Formats.role(status.role()),
+          Long.toString(status.epoch()),
+          status.leader() == null ? "-" : status.leader().value(),
+          Long.toString(status.commitSlot()),
+          Long.toString(report.appliedSlot()),
+          lag(report, leader),
+          Formats.bytes(report.logBytes()),
+          snapshot == null ? "-" : "at " + snapshot.slot(),
+          Integer.toString(report.sessions()),
+          version(report, ReplicaReport.VERSION),
+          version(report, ReplicaReport.ACTIVE_VERSION),
+          health(report));
+    }
+    return table;
+  }
+
+  /** Returns "-" for a replica of an earlier release, which reports no versions. */
+  private static String version(ReplicaReport report, String counter) {
+    Long version = report.counters().get(counter);
+    return version == null ? "-" : version.toString();
+  }
+
+  /** With the reason of the role, unless that is what it says already. */
+  private static String health(ReplicaReport report) {
+    String reason = report.protocol().roleReason();
+    return report.health() + (report.health().endsWith(reason) ? "" : " (" + reason + ")");
+  }
+
+  private static String lag(ReplicaReport report, @Nullable ReplicaReport leader) {
+    return leader == null ? "?" : Long.toString(lagSlots(report, leader));
+  }
+
+  private static long lagSlots(ReplicaReport report, ReplicaReport leader) {
+    return Math.max(0, leader.protocol().commitSlot() - report.appliedSlot());
+  }
+
+  private static ObjectNode json(
+      SortedMap<NodeId, ReplicaResponse> answers,
+      SortedMap<NodeId, Endpoint> members,
+      @Nullable ReplicaReport leader,
+      SortedMap<NodeId, ObjectLoad> loads) {
+    ObjectNode object = Json.object();
+    object.put("leader", leader == null ? null : leader.protocol().self().value());
+    ArrayNode replicas = object.putArray("replicas");
+    answers.forEach((node, answer) -> {
+      ObjectNode replica = replicas.addObject();
+      replica.put("node", node.value());
+      replica.put("address", String.valueOf(members.get(node)));
+      ReplicaReport report = answer.report();
+      replica.put("reachable", report != null);
+      if (report == null) {
+        replica.put("why", answer.failure());
+      } else {
+        fill(replica, report, leader);
+        ObjectLoad load = loads.get(node);
+        if (load != null) {
+          load.write(replica.putObject("load"));
+        }
+      }
+    });
+    return object;
+  }
+
+  private static void fill(
+      ObjectNode replica, ReplicaReport report, @Nullable ReplicaReport leader) {
+    ReplicaStatus status = report.protocol();
+    NodeId known = status.leader();
+    SnapshotRef snapshot = report.snapshot();
+    replica.put("group", report.group().value());
+    replica.put("backend", report.backend());
+    replica.put("role", Formats.role(status.role()));
+    replica.put("phase", status.phase());
+    replica.put("epoch", status.epoch());
+    replica.put("leader", known == null ? null : known.value());
+    replica.put("reason", status.roleReason());
+    replica.put("first_slot", status.firstSlot());
+    replica.put("last_slot", status.lastSlot());
+    replica.put("durable_slot", status.durableSlot());
+    replica.put("commit_slot", status.commitSlot());
+    replica.put("applied_slot", report.appliedSlot());
+    replica.put("applied_index", report.appliedIndex());
+    if (leader != null) {
+      replica.put("lag_slots", lagSlots(report, leader));
+    }
+    replica.put("log_bytes", report.logBytes());
+    if (snapshot != null) {
+      replica.putObject("snapshot").put("slot", snapshot.slot()).put("bytes", snapshot.sizeBytes());
+    }
+    replica.put("sessions", report.sessions());
+    replica.put("healthy", report.healthy());
+    replica.put("health", report.health());
+    ObjectNode details = replica.putObject("details");
+    status.details().forEach(details::put);
+    ObjectNode counters = replica.putObject("counters");
+    report.counters().forEach(counters::put);
+    ArrayNode roles = replica.putArray("roles");
+    for (RoleHistory.Moment moment : report.roles()) {
+      RoleChange change = moment.change();
+      NodeId led = change.leader();
+      roles
+          .addObject()
+          .put("since", time(moment))
+          .put("role", Formats.role(change.role()))
+          .put("epoch", change.epoch())
+          .put("leader", led == null ? null : led.value())
+          .put("reason", change.reason());
+    }
+    ArrayNode peers = replica.putArray("peers");
+    for (ReplicaStatus.Peer peer : status.peers()) {
+      peers
+          .addObject()
+          .put("node", peer.node().value())
+          .put("mode", peer.mode())
+          .put("match_slot", peer.matchSlot())
+          .put("silent_ms", peer.silentNanos() / 1_000_000);
+    }
+  }
+
+  private static boolean usesObjects(ReplicaResponse answer) {
+    ReplicaReport report = answer.report();
+    return report != null && ObjectLoad.isIn(report.counters());
+  }
+}

@@ -1,0 +1,65 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.Role;
+import java.time.Duration;
+import java.util.Locale;
+
+/** How values are written for people. */
+public final class Formats {
+  private Formats() {}
+
+  /** A role in lower case. */
+  public static String role(Role role) {
+    return role.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** A number of bytes with a fitting unit. */
+  public static String bytes(long bytes) {
+    String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
+    double value = bytes;
+    int unit = 0;
+    while (value >= 1024 && unit < units.length - 1) {
+      value /= 1024;
+      unit++;
+    }
+    return unit == 0
+        ? bytes + " B"
+        : String.format(Locale.ROOT, value < 10 ? "%.1f %s" : "%.0f %s", value, units[unit]);
+  }
+
+  /** A time in its largest unit, such as {@code 3 s}. */
+  public static String time(Duration time) {
+    if (time.toDays() > 1) {
+      return time.toDays() + " days";
+    }
+    if (time.toHours() > 1) {
+      return time.toHours() + " h";
+    }
+    if (time.toMinutes() > 1) {
+      return time.toMinutes() + " min";
+    }
+    return time.toSeconds() > 1 ? time.toSeconds() + " s" : time.toMillis() + " ms";
+  }
+
+  /** Somebody's text on one line, with nothing in it that a terminal would obey. */
+  public static String printable(String text) {
+    StringBuilder line = new StringBuilder();
+    text.codePoints()
+        .forEach(letter -> {
+          boolean plain = Character.getType(letter) != Character.FORMAT;
+          if (plain && !Character.isISOControl(letter)) {
+            line.appendCodePoint(letter);
+          } else {
+            line.append(String.format(Locale.ROOT, "\\u%04x", letter));
+          }
+        });
+    return line.toString();
+  }
+
+  /** A whole number with separators. */
+  public static String count(long count) {
+    return String.format(Locale.ROOT, "%,d", count);
+  }
+}

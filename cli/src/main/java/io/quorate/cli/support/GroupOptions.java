@@ -1,0 +1,175 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.NodeId;
+import io.quorate.node.Backups;
+import io.quorate.node.ClientSettings;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** How a command finds the running group. */
+public final class GroupOptions {
+  private static final Duration ATTEMPT = Duration.ofSeconds(1);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @ArgGroup(multiplicity = "1")
+  private @Nullable Where where;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "<time>",
+      defaultValue = "10s",
+      converter = TimeConverter.class,
+      description = "How long to wait and retry; default ${DEFAULT-VALUE}.")
+  private Duration timeout = Duration.ofSeconds(10);
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "<file>",
+      description =
+          "File with the token by which the group knows you; without it the one that"
+              + " QUORATE_TOKEN_FILE names in the environment.")
+  private @Nullable Path tokenFile;
+
+  /** One of two ways. */
+  static final class Where {
+    @Option(
+        names = "--config",
+        paramLabel = "<file>",
+        required = true,
+        description = "Configuration of the group; its members are asked.")
+    private @Nullable Path config;
+
+    @Option(
+        names = "--connect",
+        paramLabel = "<host:port,...>",
+        required = true,
+        description = "Some replicas, separated by commas; the others are learnt from them.")
+    private @Nullable String connect;
+  }
+
+  /** Connects; the caller closes the client. */
+  public QuorateClient connect() {
+    return connect(1024);
+  }
+
+  /** As {@link #connect()}, with as many unanswered commands in a session. */
+  public QuorateClient connect(int outstandingMax) {
+    // The option accepts zero, but ClientSettings does not.
+    Duration limit = timeout.isZero() ? Duration.ofNanos(1) : timeout;
+    Duration attempt = limit.compareTo(ATTEMPT) < 0 ? limit : ATTEMPT;
+    ClientSettings options =
+        ClientSettings.DEFAULT
+            .withTimeout(limit)
+            .withAttemptTimeout(attempt)
+            .withWindow(outstandingMax);
+    Where given = where;
+    if (given == null) {
+      throw new IllegalStateException("picocli demands one of --config and --connect");
+    }
+    if (given.config != null) {
+      QuorateClient client =
+          QuorateClient.connect(GroupConfig.load(given.config, settingsGiven()), options);
+      try {
+        client.requireGroup();
+      } catch (StartException e) {
+        client.close();
+        throw e;
+      }
+      PrintWriter err = spec.commandLine().getErr();
+      client.notices().forEach(notice -> err.println("quorate: " + notice));
+      err.flush();
+      return client;
+    }
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (String text : Objects.requireNonNullElse(given.connect, "").split(",")) {
+      try {
+        endpoints.add(Endpoint.parse(text));
+      } catch (IllegalArgumentException e) {
+        throw new ConfigurationException("--connect: " + e.getMessage());
+      }
+    }
+    return QuorateClient.connect(endpoints, settingsGiven(), options);
+  }
+
+  /** Backups in places that are reached as the configuration says, if there is one. */
+  public Backups backups() {
+    Path config = config();
+    return config == null ? Backups.unconfigured() : Backups.configured(config, settingsGiven());
+  }
+
+  /** The settings of the group if the command was given its file; one member's, as good as any. */
+  public Optional<QuorateConfig> settings() {
+    Path config = config();
+    if (config == null) {
+      return Optional.empty();
+    }
+    Optional<NodeId> member =
+        GroupConfig.load(config, Map.of()).members().keySet().stream().findFirst();
+    return Optional.of(QuorateConfig.load(config, member.orElse(NodeId.of("unnamed"))));
+  }
+
+  /** What wins over the file. */
+  private Map<String, String> settingsGiven() {
+    String file = tokenFile == null ? System.getenv("QUORATE_TOKEN_FILE") : tokenFile.toString();
+    return file == null || file.isEmpty() ? Map.of() : Map.of("grpc.token-file", file);
+  }
+
+  private @Nullable Path config() {
+    return where == null ? null : where.config;
+  }
+
+  /** How another command finds the same group. */
+  public List<String> arguments() {
+    Path config = config();
+    String connect = where == null ? null : where.connect;
+    List<String> arguments = new ArrayList<>();
+    if (config == null) {
+      arguments.addAll(List.of("--connect", Objects.requireNonNullElse(connect, "")));
+    } else {
+      arguments.addAll(List.of("--config", config.toString()));
+    }
+    if (tokenFile != null) {
+      arguments.addAll(List.of("--token-file", tokenFile.toString()));
+    }
+    return arguments;
+  }
+
+  /** How long to wait for one answer. */
+  public Duration timeout() {
+    return timeout;
+  }
+
+  /** How long each replica may take to say how it is; those that are gone need not say so. */
+  public Duration patience() {
+    return patience(timeout);
+  }
+
+  public static Duration patience(Duration timeout) {
+    Duration share = timeout.dividedBy(5);
+    Duration most = share.compareTo(PATIENCE) < 0 ? PATIENCE : share;
+    return timeout.compareTo(most) < 0 ? timeout : most;
+  }
+}

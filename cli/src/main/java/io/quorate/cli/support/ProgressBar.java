@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.function.LongFunction;
+
+/** How far something came, on one line that is written anew; a line every few seconds in a log. */
+public final class ProgressBar {
+  private static final int WIDTH = 30;
+  private static final long TERMINAL_NANOS = 100_000_000L;
+  private static final long LOG_NANOS = 5_000_000_000L;
+
+  private final PrintWriter err;
+  private final boolean terminal;
+  private final long total;
+  private final long first;
+  private final LongFunction<String> words;
+  private final long started = System.nanoTime();
+  private long shown = started;
+
+  public ProgressBar(PrintWriter err, boolean terminal, long total, long first) {
+    this(err, terminal, total, first, Formats::count);
+  }
+
+  /**
+   * Of something that is not counted by pieces.
+   *
+   * @param words how amounts are written
+   */
+  public ProgressBar(
+      PrintWriter err, boolean terminal, long total, long first, LongFunction<String> words) {
+    this.words = words;
+    this.err = err;
+    this.terminal = terminal;
+    this.total = total;
+    this.first = first;
+  }
+
+  /** Shows the progress if it is time to. */
+  public void update(long done) {
+    long now = System.nanoTime();
+    if (now - shown >= (terminal ? TERMINAL_NANOS : LOG_NANOS)) {
+      shown = now;
+      show(done, now);
+    }
+  }
+
+  /** Shows the last state and leaves the line. */
+  public void end(long done) {
+    if (terminal) {
+      show(done, System.nanoTime());
+      err.println();
+      err.flush();
+    }
+  }
+
+  public double seconds() {
+    return (System.nanoTime() - started) / 1e9;
+  }
+
+  private void show(long done, long now) {
+    double share = total == 0 ? 1 : (double) done / total;
+    double seconds = Math.max(1e-3, (now - started) / 1e9);
+    int full = (int) (share * WIDTH);
+    String line =
+        String.format(
+            Locale.ROOT,
+            "[%s%s] %3.0f%% %s of %s, %s/s",
+            "#".repeat(full),
+            "-".repeat(WIDTH - full),
+            share * 100,
+            words.apply(done),
+            words.apply(total),
+            words.apply(Math.round((done - first) / seconds)));
+    err.print(terminal ? "\r" + line + " " : line + System.lineSeparator());
+    err.flush();
+  }
+}

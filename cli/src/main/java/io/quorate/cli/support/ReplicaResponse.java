@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.plugin.NotAllowed;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The status report of one replica, or the reason why there is none. */
+public record ReplicaResponse(@Nullable ReplicaReport report, String failure, boolean isRefusal) {
+  private static ReplicaResponse without(Throwable failure) {
+    return new ReplicaResponse(null, Failures.sentence(failure), failure instanceof NotAllowed);
+  }
+
+  /** Asks all members at the same time. */
+  public static SortedMap<NodeId, ReplicaResponse> ofAll(QuorateClient client, Duration timeout) {
+    client.findMembers(timeout);
+    SortedMap<NodeId, CompletableFuture<ReplicaResponse>> asked = new TreeMap<>();
+    for (NodeId node : client.members().keySet()) {
+      asked.put(
+          node,
+          client
+              .report(node, timeout)
+              .handle((report, failure) ->
+                  failure == null
+                      ? new ReplicaResponse(report, "", false)
+                      : without(Failures.unwrap(failure))));
+    }
+    SortedMap<NodeId, ReplicaResponse> answers = new TreeMap<>();
+    asked.forEach((node, answer) -> answers.put(node, answer.join()));
+    return answers;
+  }
+
+  /** Explains why no leader was found. */
+  public static String withoutLeader(SortedMap<NodeId, ReplicaResponse> answers) {
+    if (answers.values().stream().anyMatch(answer -> answer.report() != null)) {
+      return "no replica that can be reached leads; see quorate status";
+    }
+    Optional<String> refusal =
+        answers.values().stream()
+            .filter(ReplicaResponse::isRefusal)
+            .map(ReplicaResponse::failure)
+            .findFirst();
+    String why =
+        String.join(
+            ", ", answers.values().stream().map(ReplicaResponse::failure).distinct().toList());
+    return refusal.orElseGet(() ->
+        "none of the members "
+            + String.join(", ", answers.keySet().stream().map(NodeId::value).toList())
+            + " can be reached: "
+            + why
+            + "; if others run, name one of them in quorate.members");
+  }
+
+  /** Returns the report of the leader with the highest epoch, or null if there is none. */
+  public static @Nullable ReplicaReport leader(SortedMap<NodeId, ReplicaResponse> answers) {
+    ReplicaReport leader = null;
+    for (ReplicaResponse answer : answers.values()) {
+      ReplicaReport report = answer.report();
+      if (report != null
+          && report.protocol().role() == Role.LEADER
+          && (leader == null || report.protocol().epoch() > leader.protocol().epoch())) {
+        leader = report;
+      }
+    }
+    return leader;
+  }
+}

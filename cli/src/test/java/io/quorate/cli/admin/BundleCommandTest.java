@@ -1,0 +1,97 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.CommandRun;
+import io.quorate.cli.RunningGroup;
+import io.quorate.cli.support.Json;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code admin check} and {@code admin bundle} on a running group. */
+class BundleCommandTest {
+  @TempDir private Path folder;
+
+  private static SortedMap<String, String> read(Path file) throws Exception {
+    SortedMap<String, String> texts = new TreeMap<>();
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      for (ZipEntry entry : zip.stream().toList()) {
+        byte[] text = zip.getInputStream(entry).readAllBytes();
+        texts.put(entry.getName(), new String(text, StandardCharsets.UTF_8));
+      }
+    }
+    return texts;
+  }
+
+  @Test
+  void whatSupportNeedsIsInOneFile() throws Exception {
+    Path file = folder.resolve("group.zip");
+    try (RunningGroup group = new RunningGroup(folder)) {
+      group.leader();
+
+      CommandRun run =
+          CommandRun.of("admin", "bundle", "--config", group.config(), "--out", file.toString());
+      assertThat(run.err()).isEmpty();
+      assertThat(run.out()).startsWith(file + " is complete");
+      assertThat(CommandRun.of("admin", "bundle", "--config", "x", "--out", file.toString()).err())
+          .contains(file + " exists already: name another file with --out");
+
+      CommandRun check = CommandRun.of("admin", "check", "--config", group.config(), "--json");
+      JsonNode findings = Json.parse(check.out()).get("findings");
+      assertThat(findings.findValuesAsText("node")).contains("n1", "n2", "n3");
+      assertThat(findings.findValuesAsText("part")).contains("disk", "network", "clock");
+    }
+    SortedMap<String, String> texts = read(file);
+    assertThat(texts)
+        .containsOnlyKeys(
+            "check.txt",
+            "files-n1.txt",
+            "files-n2.txt",
+            "files-n3.txt",
+            "members.txt",
+            "settings.conf",
+            "status.json",
+            "status.txt",
+            "versions.txt");
+    assertThat(texts.get("settings.conf")).contains("election-timeout = 1 s .. 2 s");
+    assertThat(Json.parse(texts.get("status.json")).get("replicas")).hasSize(3);
+    assertThat(texts.get("files-n1.txt")).contains("in use");
+    assertThat(texts.get("versions.txt")).contains("quorate: ", "java: ");
+  }
+
+  @Test
+  void aFolderThatIsNotThereIsNamed() {
+    Path file = folder.resolve("nowhere").resolve("group.zip");
+    CommandRun run =
+        CommandRun.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file.toString());
+
+    assertThat(run.err()).contains("--out: there is no folder to write " + file + " to");
+    assertThat(run.code()).isEqualTo(2);
+  }
+
+  @Test
+  void secretsAreLeftOut() {
+    assertThat(
+            BundleCommand.withoutSecrets(
+                """
+                  backup.to = "s3://joe:sesame@10.0.0.1/backups"
+                  s3.secret-key = sesame
+                  tls.key = node.key
+                """))
+        .isEqualTo(
+            """
+              backup.to = "s3://(left out)@10.0.0.1/backups"
+              s3.secret-key = "(left out)"
+              tls.key = node.key
+            """);
+  }
+}

@@ -1,0 +1,132 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.effect.Effect;
+import io.quorate.api.effect.GivenUp;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.cli.CommandRun;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoMachine;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an operator sees of effects, and does about them. */
+@Timeout(60)
+class EffectCommandsTest {
+  /** Has each command done as an effect: its first word is the type. */
+  private static final class Office extends EchoMachine {
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      String text = new String(command, StandardCharsets.UTF_8);
+      context.emit(Effect.of(text.substring(0, text.indexOf(' ')), "desk\u001b[31m", command));
+      return new byte[0];
+    }
+  }
+
+  @TempDir private Path folder;
+  private Path config;
+  private QuorateNode node;
+  private volatile boolean open;
+
+  @BeforeEach
+  void start() throws IOException {
+    try (ServerSocket free = new ServerSocket(0)) {
+      config =
+          Files.writeString(
+              folder.resolve("office.conf"),
+              "quorate { group = office, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
+                  .formatted(folder, free.getLocalPort()));
+    }
+    node =
+        QuorateNode.builder(QuorateConfig.load(config, NodeId.of("n1")), new Office())
+            .effects(
+                "letter",
+                (payload, attempt) -> {
+                  if (!open) {
+                    throw new GivenUp("the office is closed");
+                  }
+                  return null;
+                })
+            .start();
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private CommandRun run(String... words) {
+    return CommandRun.of(
+        Stream.concat(
+                Stream.of("admin", "effects"),
+                Stream.concat(Arrays.stream(words), Stream.of("--config", config.toString())))
+            .toArray(String[]::new));
+  }
+
+  private void submit(String command) {
+    node.log().submitIdempotent(command.getBytes(StandardCharsets.UTF_8)).join();
+  }
+
+  private void awaitDead(long count) {
+    Await.until(
+        count + " dead letters are there",
+        () -> node.status().counters().getOrDefault("effects_dead", 0L) == count);
+  }
+
+  @Test
+  void deadLettersAreSeenAndTriedAgainOrDropped() {
+    assertThat(run("list").out()).isEqualTo("no effects wait\n");
+    submit("letter one");
+    submit("letter two");
+    submit("parcel three"); // which nobody here can send
+    awaitDead(2);
+
+    CommandRun list = run("list");
+    assertThat(list.err()).isEmpty();
+    assertThat(list.out().lines())
+        .hasSize(4)
+        .anyMatch(line -> line.contains("dead letter") && line.endsWith("the office is closed"))
+        .anyMatch(line -> line.contains("parcel") && line.contains("now"))
+        .noneMatch(line -> line.contains("\u001b"));
+    assertThat(run("list", "--dead").out().lines()).hasSize(3);
+    assertThat(run("list", "--type", "parcel", "--json").out())
+        .contains("\"type\":\"parcel\"")
+        .hasLineCount(1);
+    String first = list.out().lines().skip(1).findFirst().orElseThrow().split(" ")[0];
+    assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
+    assertThat(CommandRun.of("status", "--config", config.toString()).out())
+        .contains("1 effects wait, the oldest for ", "2 dead letters (admin effects list)");
+
+    open = true;
+    assertThat(run("retry", first).out()).isEqualTo(first + " will be attempted again\n");
+    awaitDead(1);
+    Await.until("the letter is sent", () -> run("show", first).code() == 1);
+    assertThat(run("drop", "--dead").out()).endsWith(" is dropped\n");
+    assertThat(run("list", "--dead").out()).isEqualTo("there are no dead letters\n");
+  }
+
+  @Test
+  void whatIsNoEffectIsNamed() {
+    assertThat(run("retry", "7.0").out()).isEqualTo("7.0 is done, was dropped, or never was\n");
+    assertThat(run("retry", "7.0").code()).isEqualTo(1);
+    assertThat(run("drop", "seven").err()).contains("\"seven\" names no effect: they look like");
+    assertThat(run("drop").err()).contains("name effects, as in 4711.0, or say --dead");
+    assertThat(run("drop", "--dead", "7.0").code()).isEqualTo(2);
+  }
+}

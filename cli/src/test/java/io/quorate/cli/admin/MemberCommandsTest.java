@@ -1,0 +1,201 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.cli.CommandRun;
+import io.quorate.cli.RunningGroup;
+import io.quorate.cli.support.Json;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.QuorateNode.Belonging;
+import io.quorate.node.plugin.StartException;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Groups that outlive their machines: members by command, and the way back from the last one. */
+@Timeout(120)
+class MemberCommandsTest {
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+
+  @TempDir private Path folder;
+
+  private static QuorateClient connect(RunningGroup group) {
+    return QuorateClient.connect(GroupConfig.load(Path.of(group.config()), Map.of()));
+  }
+
+  private static CommandRun admin(RunningGroup group, String... words) {
+    String[] all = new String[words.length + 3];
+    all[0] = "admin";
+    System.arraycopy(words, 0, all, 1, words.length);
+    all[words.length + 1] = "--config";
+    all[words.length + 2] = group.config();
+    return CommandRun.of(all);
+  }
+
+  private static QuorateNode node(RunningGroup group, NodeId name) {
+    QuorateNode node = group.nodes().get(name);
+    assertThat(node).isNotNull();
+    return node;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
+  void aDeadMemberIsReplacedAndALivingOneRemovedWhileAClientWrites(String backend)
+      throws IOException {
+    try (RunningGroup group = new RunningGroup(folder, backend);
+        QuorateClient client = connect(group);
+        KvClient store = KvClient.open(client.log()).join()) {
+      AtomicBoolean enough = new AtomicBoolean();
+      CompletableFuture<Long> written =
+          CompletableFuture.supplyAsync(
+              () -> {
+                long sum = 0;
+                while (!enough.get()) {
+                  sum++;
+                  assertThat(store.increment("sum", 1).join()).isEqualTo(sum);
+                }
+                return sum;
+              },
+              Thread.ofPlatform().daemon()::start);
+
+      group.kill(N3);
+      CommandRun replaced = admin(group, "replace", "n3", group.join("n4"));
+      assertThat(replaced.err()).doesNotContain("quorate: ");
+      assertThat(replaced.out()).contains("the group has n1, n2, n4");
+
+      CommandRun removed = admin(group, "remove", "n1");
+      assertThat(removed.out())
+          .as(removed.err())
+          .contains("the group has n2, n4; n1 ends by itself");
+      Await.until("n1 knows", () -> node(group, N1).belonging() == Belonging.REMOVED);
+
+      enough.set(true);
+      long sum = written.join();
+      assertThat(KvClient.reading(client.log()).get("sum", ReadConsistency.LINEARIZABLE).join())
+          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo(Long.toString(sum)));
+      assertThat(admin(group, "members").out())
+          .contains("n2 ", "n4 ", "members since log entry", "none of the voters may fail now")
+          .doesNotContain("n1 ");
+      assertThat(admin(group, "add", "n2=127.0.0.1:1").err())
+          .contains("n2 is in the group already");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
+  void aLastSurvivorGoesOnAloneAndIsNotDisturbedByThoseOfBefore(String backend) throws IOException {
+    try (RunningGroup group = new RunningGroup(folder, backend)) {
+      try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
+        store.put("key", "old").join();
+        Await.until(
+            "n1 has it",
+            () ->
+                KvClient.reading(node(group, N1).log())
+                    .get("key", ReadConsistency.local(0))
+                    .join()
+                    .isPresent());
+      }
+      group.kill(N1);
+      String[] recover = {"recover", "--force-members", "n1", "--config", group.config(), "--yes"};
+      assertThat(CommandRun.of(recover).err()).contains("is running", "stop n");
+
+      group.kill(N2);
+      group.kill(N3);
+      CommandRun tried =
+          CommandRun.of(
+              "recover",
+              "--force-members",
+              "n1",
+              "--config",
+              group.config(),
+              "--dry-run",
+              "--json");
+      assertThat(tried.out()).contains("\"dry_run\":true", "\"instead_of\":\"n1, n2, n3\"");
+      assertThat(tried.err()).contains("nothing was changed");
+      CommandRun recovered = CommandRun.of(recover);
+      assertThat(recovered.code()).as(recovered.err()).isZero();
+      assertThat(recovered.out()).contains("instead of n1, n2, n3", "is lost for good");
+
+      List.of(N1, N2, N3).forEach(group::start);
+      try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
+        long floor = Json.parse(tried.out()).path("indices_above").asLong();
+        assertThat(store.put("key", "new").join().revision()).isGreaterThan(floor);
+        assertThat(node(group, N1).status().protocol().epoch()).isGreaterThan(floor);
+        assertThat(floor).isGreaterThan(1_700_000_000_000_000L);
+      }
+      String n1 = String.valueOf(node(group, N1).config().members().get(N1));
+      CommandRun watch = CommandRun.of("kv", "watch", "--since", "1000", "--connect", n1);
+      assertThat(watch.err()).contains("a recovery has cut the history");
+      assertThat(watch.code()).isEqualTo(1);
+      Await.until(
+          "the others are a group of their own",
+          () -> node(group, N2).status().protocol().leader() != null);
+      assertThat(
+              KvClient.reading(node(group, N1).log())
+                  .get("key", ReadConsistency.LINEARIZABLE)
+                  .join())
+          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("new"));
+      group.kill(N2);
+      group.kill(N3);
+      CommandRun members = admin(group, "members");
+      assertThat(members.out()).as(members.err()).contains("n1 ").doesNotContain("n2 ");
+    }
+  }
+
+  /** With Raft this gave two leaders of one group, which both acknowledged writes. */
+  @Test
+  void aGroupOfOneDoesNotGoOnBesideTheOneThatItsEditedFileHasFounded() throws IOException {
+    Path file = folder.resolve("quorate.conf");
+    String text =
+        "quorate { group = orders, backend = raft, data-dir = \"%s\", members { n1 = \"%s\" } }"
+            .formatted(folder.resolve("data"), FreePorts.address());
+    Files.writeString(file, text);
+    try (QuorateNode alone = start(file, N1);
+        KvClient store = KvClient.open(alone.log()).join()) {
+      store.put("key", "old").join();
+    }
+    String more = "quorate.members { n2 = \"%s\", n3 = \"%s\" }";
+    Files.writeString(file, text + "\n" + more.formatted(FreePorts.address(), FreePorts.address()));
+    try (QuorateNode n2 = start(file, N2);
+        QuorateNode n3 = start(file, N3);
+        KvClient store = KvClient.open(n2.log()).join()) {
+      store.put("key", "new").join();
+      assertThatThrownBy(() -> start(file, N1))
+          .isInstanceOf(StartException.class)
+          .hasMessageContaining("n1 belongs to a group orders of n1, and n2 to another one")
+          .hasMessageContaining("move " + folder.resolve("data/orders/n1") + " away");
+      assertThat(n3.belonging()).isEqualTo(Belonging.MEMBER);
+    }
+    try (QuorateNode back = start(file, N1)) {
+      assertThat(KvClient.reading(back.log()).get("key", ReadConsistency.LINEARIZABLE).join())
+          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("old"));
+    }
+  }
+
+  private static QuorateNode start(Path config, NodeId name) {
+    return QuorateNode.start(QuorateConfig.load(config, name), new KvStateMachine());
+  }
+}

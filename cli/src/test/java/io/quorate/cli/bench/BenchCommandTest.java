@@ -1,0 +1,24 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.CommandRun;
+import org.junit.jupiter.api.Test;
+
+final class BenchCommandTest {
+  @Test
+  void helpDescribesTheCommand() {
+    CommandRun run = CommandRun.of("bench", "--help");
+
+    assertThat(run.code()).isZero();
+    assertThat(run.out()).startsWith("Usage: quorate bench").contains("--all", "QUORATE_CLASSPATH");
+  }
+
+  @Test
+  void argumentsReachTheRunner() {
+    assertThat(CommandRun.of("bench", "-l", "Slab").code()).isZero();
+    assertThat(CommandRun.of("bench", "-l", "Slab", "--all").code()).isEqualTo(2);
+  }
+}

@@ -1,0 +1,151 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import static io.quorate.disk.files.DurableFiles.delete;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.cli.CommandRun;
+import io.quorate.cli.RunningGroup;
+import io.quorate.core.metrics.RoleHistory;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.node.QuorateNode;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code recover --amnesia}: who may, who may not, and what becomes of it. */
+class RecoverCommandTest {
+  @TempDir private Path folder;
+
+  private Path config(String backend, int members) throws IOException {
+    StringBuilder names = new StringBuilder();
+    for (int i = 1; i <= members; i++) {
+      names.append("n%d = \"127.0.0.1:%d\", ".formatted(i, 7100 + i));
+    }
+    return Files.writeString(
+        folder.resolve("quorate.conf"),
+        """
+        quorate {
+          group = orders
+          backend = %s
+          members { %s }
+          data-dir = "%s"
+          s3 { store = folder, folder = "%s" }
+        }
+        """
+            .formatted(backend, names, folder.resolve("data"), folder.resolve("store")));
+  }
+
+  private static CommandRun recover(Path config) {
+    return CommandRun.of("recover", "--amnesia", "--config", config.toString(), "--node", "n1");
+  }
+
+  private Path data(String node) {
+    return folder.resolve("data/orders").resolve(node);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      textBlock =
+"""
+          raft ¦ 2 ¦ needs a majority of healthy other replicas, and a group of 2 has none
+          s3 ¦ 3 ¦ backend = s3 needs no recovery: the store is the state
+          paxos ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
+          vsr ¦ 1 ¦ needs 1 healthy other replicas, and a group of 1 has 0
+          vsr ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
+""")
+  void whoHasNoWayBackIsTold(String backend, int members, String sentence) throws IOException {
+    CommandRun run = recover(config(backend, members));
+
+    assertThat(run.err()).contains(sentence).hasLineCount(1);
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(data("n1")).doesNotExist();
+  }
+
+  @Test
+  void aDirectoryThatHoldsAReplicaIsLeftAsItIsAndFilesOfOthersStay() throws IOException {
+    Path config = config("vsr", 3);
+    Files.createDirectories(data("n1").resolve("lost+found"));
+    Files.writeString(data("n1").resolve(".backup-tool"), "stray");
+
+    CommandRun run = recover(config);
+
+    assertThat(run.err()).isEmpty();
+    assertThat(run.code()).isZero();
+    assertThat(run.out())
+        .contains("n1 of group orders is prepared in " + data("n1"))
+        .contains("quorate serve --config " + config + " --node n1");
+    assertThat(Files.readString(data("n1").resolve("identity"))).contains("node=n1");
+    assertThat(data("n1").resolve("recovering")).doesNotExist();
+    assertThat(data("n1").resolve("lost+found")).isDirectory();
+    assertThat(data("n1").resolve(".backup-tool")).hasContent("stray");
+
+    CommandRun again = recover(config);
+    assertThat(again.code()).isEqualTo(2);
+    assertThat(again.err())
+        .contains(data("n1") + " holds files of a replica (identity, log, m")
+        .contains("move them away and recover then")
+        .hasLineCount(1);
+  }
+
+  @Test
+  void theCommandForTheNextStartHasTheSameSettings() throws IOException {
+    Path other = folder.resolve("new disk");
+    CommandRun run =
+        CommandRun.of(
+            "recover",
+            "--amnesia",
+            "--config",
+            config("vsr", 3).toString(),
+            "--node",
+            "n1",
+            "--set",
+            "data-dir=" + other);
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out()).contains("--node n1 --set 'data-dir=" + other + "'");
+    assertThat(other.resolve("orders/n1/identity")).exists();
+  }
+
+  @Test
+  void aReplicaOnANewDiskGetsEverythingFromTheOthers() throws IOException {
+    NodeId lost = NodeId.of("n3");
+    try (RunningGroup group = new RunningGroup(folder, "vsr { view-change-timeout = 2 s }")) {
+      NodeId leader = group.leader();
+      QuorateNode primary = group.nodes().getOrDefault(leader, group.nodes().get(lost));
+      try (KvClient store = KvClient.open(primary.log()).join()) {
+        for (int i = 0; i < 20; i++) {
+          store.put("key " + i, "value").join();
+        }
+      }
+      group.kill(lost);
+      delete(data("n3"));
+      CommandRun run =
+          CommandRun.of("recover", "--amnesia", "--config", group.config(), "--node", "n3");
+      assertThat(run.code()).as(run.err()).isZero();
+      group.start(lost);
+      QuorateNode back = group.nodes().getOrDefault(lost, primary);
+      Await.until("it follows, with all on its disk", () -> hasAll(back.status().protocol()));
+      assertThat(back.status().roles())
+          .extracting(RoleHistory.Moment::change)
+          .filteredOn(change -> change.role() == Role.RECOVERING)
+          .anyMatch(change -> change.reason().contains("its disk was lost"));
+    }
+  }
+
+  private static boolean hasAll(ReplicaStatus status) {
+    return status.role() == Role.FOLLOWER
+        && status.leader() != null
+        && status.lastSlot() >= 20
+        && status.durableSlot() == status.lastSlot();
+  }
+}

@@ -1,0 +1,214 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
+import io.quorate.api.Session;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.cli.CommandRun;
+import io.quorate.cli.RunningGroup;
+import io.quorate.cli.SingleReplica;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.Await;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code admin repair} on groups of three replicas. */
+class RepairCommandTest {
+  /** Counts its commands. The test corrupts the count. */
+  private record Counter(AtomicLong count) implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return new byte[] {(byte) count.incrementAndGet()};
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      long captured = count.get();
+      return out -> new DataOutputStream(out).writeLong(captured);
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      count.set(new DataInputStream(in).readLong());
+    }
+  }
+
+  @TempDir private Path folder;
+
+  private static CommandRun repair(RunningGroup group, NodeId node, String... more) {
+    List<String> args =
+        new ArrayList<>(
+            List.of("admin", "repair", "--config", group.config(), "--node", node.value()));
+    args.addAll(List.of(more));
+    return CommandRun.of(args.toArray(String[]::new));
+  }
+
+  private static QuorateNode node(RunningGroup group, NodeId id) {
+    return Objects.requireNonNull(group.nodes().get(id));
+  }
+
+  private static long put(QuorateNode node, String key) {
+    try (KvClient store = KvClient.open(node.log()).join()) {
+      store.put(key, "value").join();
+    }
+    return node.status().appliedIndex();
+  }
+
+  private static AtomicLong restartAsCounter(RunningGroup group, NodeId id) {
+    group.kill(id);
+    AtomicLong count = new AtomicLong();
+    QuorateConfig config = QuorateConfig.load(Path.of(group.config()), id);
+    group.nodes().put(id, QuorateNode.start(config, new Counter(count)));
+    return count;
+  }
+
+  private static void increment(RunningGroup group) {
+    try (Session session = node(group, group.leader()).log().openSession().join()) {
+      session.submit(new byte[1]).join();
+    }
+  }
+
+  private static List<Path> snapshots(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("snapshots"))) {
+      return files.toList();
+    }
+  }
+
+  /** The replica led the old epoch, so its log and its hard state both end before the snapshot. */
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void repairedReplicaServesAndLeads(String backend) throws IOException {
+    String settings =
+        backend.equals("s3")
+            ? "s3 { store = folder, folder = \"" + folder.resolve("bucket") + "\" }"
+            : backend + " {}";
+    try (RunningGroup group = new RunningGroup(folder, settings)) {
+      NodeId broken = group.leader();
+      Path directory = node(group, broken).config().dataDirectory();
+      put(node(group, broken), "before");
+      node(group, broken).takeSnapshot().join();
+      assertThat(repair(group, broken).err())
+          .contains("in use", "Stop replica " + broken + " before you repair it");
+      group.kill(broken);
+      List<Path> old = snapshots(directory);
+      Files.writeString(directory.resolve("results"), "wrong");
+      put(node(group, group.leader()), "meanwhile");
+      Await.until(
+          "the peers are healthy",
+          () -> group.nodes().values().stream().allMatch(peer -> peer.status().healthy()));
+
+      for (int run = 0; run < 2; run++) {
+        CommandRun repaired = repair(group, broken);
+        assertThat(repaired.code()).as(repaired.err()).isZero();
+        assertThat(snapshots(directory)).hasSize(1).doesNotContainAnyElementsOf(old);
+        assertThat(directory.resolve("results")).doesNotExist();
+      }
+
+      group.start(broken);
+      QuorateNode back = node(group, broken);
+      long index = put(node(group, group.leader()), "after");
+      Await.until(
+          "it has caught up or halted",
+          () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
+      assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
+      if (!group.leader().equals(broken)) {
+        node(group, group.leader()).transferLeadership(Optional.of(broken)).join();
+      }
+      put(back, "last");
+      for (String key : List.of("before", "meanwhile", "after", "last")) {
+        assertThat(KvClient.reading(back.log()).get(key, ReadConsistency.LINEARIZABLE).join())
+            .isPresent();
+      }
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
+    try (RunningGroup group = new RunningGroup(folder, "raft {}")) {
+      List.copyOf(group.nodes().keySet()).forEach(id -> restartAsCounter(group, id));
+      NodeId broken = NodeId.of(group.leader().value().equals("n1") ? "n2" : "n1");
+      AtomicLong corrupted = restartAsCounter(group, broken);
+      increment(group);
+      Await.until("it has applied the command", () -> corrupted.get() == 1);
+      corrupted.set(100);
+      node(group, broken).takeSnapshot().join();
+      increment(group);
+      Await.until("it halts", () -> node(group, broken).status().role() == Role.HALTED);
+      restartAsCounter(group, broken);
+      Await.until("it halts again", () -> node(group, broken).status().role() == Role.HALTED);
+      group.kill(broken);
+
+      CommandRun run = repair(group, broken);
+      assertThat(run.code()).as(run.err()).isZero();
+      AtomicLong repaired = restartAsCounter(group, broken);
+      increment(group);
+      Await.until("it has the right count", () -> repaired.get() == 3);
+      Await.until("it is healthy", () -> node(group, broken).status().healthy());
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {
+    NodeId n1 = NodeId.of("n1");
+    Path first = Files.createDirectory(folder.resolve("first"));
+    try (RunningGroup group = new RunningGroup(first, "raft {}")) {
+      put(node(group, n1), "key");
+      node(group, n1).takeSnapshot().join();
+    }
+    Path directory = first.resolve("data/orders/n1");
+    List<Path> old = snapshots(directory);
+    try (RunningGroup other = new RunningGroup(folder, "raft {}")) {
+      other.nodes().values().forEach(node -> put(node, "key"));
+      String data = "data-dir=" + first.resolve("data");
+      assertThat(repair(other, n1, "--set", data).err()).contains("belongs to another group");
+      assertThat(repair(other, n1, "--set", data, "--from", "n9").err())
+          .contains("n9 is not a healthy peer");
+    }
+    assertThat(snapshots(directory)).isEqualTo(old);
+  }
+
+  @Test
+  void refusesAMissingDirectoryAndItselfAsThePeer() throws IOException {
+    String config = new SingleReplica(folder, "raft").config();
+    CommandRun missing = CommandRun.of("admin", "repair", "--config", config, "--node", "n1");
+    assertThat(missing.code()).isEqualTo(2);
+    assertThat(missing.err()).contains("holds no replica");
+    assertThat(folder.resolve("data")).doesNotExist();
+    assertThat(
+            CommandRun.of("admin", "repair", "--config", config, "--node", "n1", "--from", "n1")
+                .err())
+        .contains("--from must name another replica");
+  }
+}

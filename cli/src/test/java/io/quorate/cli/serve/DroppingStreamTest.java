@@ -1,0 +1,77 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Whoever writes goes on, whether somebody reads or not. */
+final class DroppingStreamTest {
+  private static final int LINES = 3 * DroppingStream.WRITES_MAX;
+
+  /** A pipe that is full until somebody comes to read it. */
+  private static final class FullPipe extends ByteArrayOutputStream {
+    private final CountDownLatch writer = new CountDownLatch(1);
+    private final CountDownLatch reader = new CountDownLatch(1);
+
+    @Override
+    public void write(byte[] bytes) throws IOException {
+      writer.countDown();
+      try {
+        reader.await();
+      } catch (InterruptedException e) {
+        throw new IOException(e);
+      }
+      super.write(bytes);
+    }
+  }
+
+  @Test
+  void allThatIsReadArrives() {
+    ByteArrayOutputStream screen = new ByteArrayOutputStream();
+    DroppingStream stream = new DroppingStream(screen, UTF_8);
+    PrintStream text = new PrintStream(stream, true, UTF_8);
+    text.println("n1 est prêt");
+    text.print("last words");
+    text.flush();
+    stream.await();
+    assertThat(screen.toString(UTF_8)).isEqualTo("n1 est prêt%nlast words".formatted());
+  }
+
+  @Test
+  @Timeout(30)
+  void aFullPipeStopsNobodyAndWhatWasDroppedIsTold() throws InterruptedException {
+    FullPipe pipe = new FullPipe();
+    DroppingStream stream = new DroppingStream(pipe, UTF_8);
+    PrintStream text = new PrintStream(stream, true, UTF_8);
+    for (int i = 1; i <= LINES; i++) {
+      text.println("line " + i);
+      pipe.writer.await();
+    }
+    assertThat(pipe.size()).isZero();
+    // The reader comes only when the process is ending, and the queue is still full.
+    Thread ending = Thread.ofPlatform().start(stream::await);
+    while (ending.getState() != Thread.State.TIMED_WAITING) {
+      assertThat(ending.isAlive()).as("it waits for a reader").isTrue();
+      Thread.onSpinWait();
+    }
+    pipe.reader.countDown();
+    ending.join();
+    // One line was under way, and as many as may wait were kept.
+    int kept = DroppingStream.WRITES_MAX + 1;
+    assertThat(pipe.toString(UTF_8).lines())
+        .hasSize(kept + 1)
+        .startsWith(
+            "line 1",
+            "quorate: " + (LINES - kept) + " lines were dropped here: nobody read them in time",
+            "line 2")
+        .endsWith("line " + kept);
+  }
+}

@@ -1,0 +1,121 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.samples.kv.KvStateMachine;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StateMachineLoaderTest {
+  private static final String SERVICE =
+      """
+      package example;
+      public class %s %s {
+        %s
+        public byte[] apply(byte[] command, io.quorate.api.statemachine.ApplyContext context) {
+          return command;
+        }
+        public io.quorate.api.statemachine.SnapshotSource capture() { return out -> {}; }
+        public void restore(java.io.InputStream in, int version) {}
+      }
+      """;
+
+  @TempDir private Path folder;
+
+  /** A jar in the folder with one class, as a user's build makes it. */
+  private void jar(String name, String kind, String constructor) throws IOException {
+    Path source = Files.createDirectories(folder.resolve("src/example")).resolve(name + ".java");
+    Files.writeString(source, SERVICE.formatted(name, kind, constructor));
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    String classPath = System.getProperty("java.class.path");
+    Path classes = Files.createDirectories(folder.resolve("classes"));
+    int failed =
+        compiler.run(
+            null, null, null, "-proc:none", "-cp", classPath, "-d", classes + "", source + "");
+    assertThat(failed).isZero();
+    Path jars = Files.createDirectories(folder.resolve("jars"));
+    try (OutputStream file = Files.newOutputStream(jars.resolve(name + ".jar"));
+        JarOutputStream jar = new JarOutputStream(file)) {
+      jar.putNextEntry(new JarEntry("example/" + name + ".class"));
+      Files.copy(classes.resolve("example/" + name + ".class"), jar);
+    }
+  }
+
+  private String jars() {
+    return folder.resolve("jars").toString();
+  }
+
+  @Test
+  void aClassInAJarIsFound() throws IOException {
+    jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
+    for (String places : List.of(jars(), jars() + File.separator + "Echo.jar")) {
+      StateMachine machine = StateMachineLoader.make("example.Echo", places);
+      assertThat(machine.name()).isEqualTo("example.Echo");
+    }
+  }
+
+  /** Whoever forgets --machine would replace the state by that of a key-value store. */
+  @Test
+  void aLogIsAppliedByWhoAppliedItBefore() throws IOException {
+    jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
+    StateMachine echo = StateMachineLoader.make("example.Echo", jars());
+    StateMachineLoader.verifySame(folder, echo);
+    StateMachineLoader.note(folder, echo);
+    StateMachineLoader.verifySame(folder, echo);
+    assertThatThrownBy(() -> StateMachineLoader.verifySame(folder, new KvStateMachine()))
+        .hasMessageContaining("is the data of example.Echo, this is")
+        .hasMessageEndingWith("say --machine, as before");
+  }
+
+  @Test
+  void acceptsTheGeneratedNameThatAnEarlierReleaseStored() throws IOException {
+    StateMachine store = new KvStateMachine();
+    Path stored = folder.resolve("state-machine");
+
+    Files.writeString(stored, store.name() + "$$EnhancerByGuice$$1a2b");
+    assertThatCode(() -> StateMachineLoader.verifySame(folder, store)).doesNotThrowAnyException();
+
+    Files.writeString(stored, "example.Other$$EnhancerByGuice$$1a2b");
+    assertThatThrownBy(() -> StateMachineLoader.verifySame(folder, store))
+        .hasMessageContaining("is the data of example.Other");
+  }
+
+  @Test
+  void whatIsWrongIsSaidInOneSentence() throws IOException {
+    jar("Plain", "", "");
+    jar("Closed", "implements io.quorate.api.statemachine.StateMachine", "private Closed() {}");
+    jar(
+        "Broken",
+        "implements io.quorate.api.statemachine.StateMachine",
+        "public Broken() { throw new IllegalStateException(\"no licence\"); }");
+    assertThatThrownBy(() -> StateMachineLoader.make("example.Echo", ""))
+        .hasMessageStartingWith("--machine: there is no class example.Echo; say in which jar");
+    assertThatThrownBy(() -> StateMachineLoader.make("Plain", jars()))
+        .hasMessageContaining("there is no class Plain in " + jars())
+        .hasMessageContaining("begins with its package");
+    assertThatThrownBy(() -> StateMachineLoader.make("example.Echo", "nowhere.jar"))
+        .hasMessage("--jars: there is no nowhere.jar");
+    assertThatThrownBy(() -> StateMachineLoader.make("example.Plain", jars()))
+        .hasMessageContaining("example.Plain does not implement");
+    assertThatThrownBy(() -> StateMachineLoader.make("example.Closed", jars()))
+        .hasMessageContaining("a public constructor that takes nothing");
+    assertThatThrownBy(() -> StateMachineLoader.make("example.Broken", jars()))
+        .hasMessageContaining("cannot be made")
+        .hasMessageContaining("no licence");
+  }
+}

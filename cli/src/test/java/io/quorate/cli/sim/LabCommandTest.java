@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LabCommandTest {
+  @TempDir private Path root;
+
+  private Path build(String folder, long time) throws IOException {
+    Path page = Files.createDirectories(root.resolve(folder));
+    Path program = Files.writeString(page.resolve("lab.wasm"), "program");
+    Files.setLastModifiedTime(program, FileTime.fromMillis(time));
+    return page.toAbsolutePath().normalize();
+  }
+
+  @Test
+  void theNewestPageIsShown() throws IOException {
+    build("lab/page/target/web", 1_000);
+    Path newest = build("lab/page/target/fast/web", 3_000);
+    build("lab", 2_000);
+    assertThat(LabCommand.page(root)).isEqualTo(newest);
+  }
+
+  @Test
+  void withoutAPageItSaysHowToBuildIt() {
+    assertThatThrownBy(() -> LabCommand.page(root)).hasMessageContaining("mvn -Pfast,lab package");
+  }
+
+  @Test
+  void browsersGetTheProgramAsWhatItIs() throws Exception {
+    HttpServer server = LabCommand.start(build("lab", 1_000), 0);
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      int port = server.getAddress().getPort();
+      assertThat(server.getAddress().getAddress().isLoopbackAddress()).isTrue();
+      URI program = URI.create("http://localhost:" + port + "/lab.wasm");
+      HttpResponse<String> got =
+          client.send(HttpRequest.newBuilder(program).build(), BodyHandlers.ofString());
+      assertThat(got.body()).isEqualTo("program");
+      assertThat(got.headers().firstValue("Content-Type")).contains("application/wasm");
+
+      assertThatThrownBy(() -> LabCommand.start(root.resolve("lab"), port))
+          .hasMessageContaining("cannot listen at port " + port);
+    } finally {
+      server.stop(0);
+    }
+  }
+}

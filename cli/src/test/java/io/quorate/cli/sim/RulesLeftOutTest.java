@@ -1,0 +1,66 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.CommandRun;
+import io.quorate.sim.rule.Rule;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each rule has a story that goes wrong without it, and well with it. */
+@Tag("full")
+class RulesLeftOutTest {
+  @ParameterizedTest
+  @EnumSource
+  void itsStoryNeedsTheRule(Rule rule) {
+    rule.protocols().forEach(protocol -> needs(rule, protocol));
+  }
+
+  private static void needs(Rule rule, String protocol) {
+    String story =
+        Path.of(System.getProperty("quorate.root"), "samples/rules", rule.word() + ".txt")
+            .toString();
+
+    CommandRun with = CommandRun.of("sim", "--backend", protocol, "--scenario", story);
+    CommandRun without =
+        CommandRun.of("sim", "--backend", protocol, "--without", rule.word(), "--scenario", story);
+
+    assertThat(with.code()).as(with.out()).isZero();
+    assertThat(without.code()).as(without.out() + without.err()).isEqualTo(1);
+    assertThat(without.out())
+        .contains(" --without " + rule.word())
+        .contains("Without the rule \"" + rule.heading() + "\"")
+        .doesNotContain("the simulator failed");
+  }
+
+  @Test
+  void theListHasAllRules() {
+    CommandRun run = CommandRun.of("sim", "--without", "list");
+
+    assertThat(run.code()).isZero();
+    for (Rule rule : Rule.values()) {
+      assertThat(run.out()).contains(rule.word() + " (").contains(rule.heading());
+    }
+  }
+
+  @Test
+  void anUnknownRuleIsToldWithAllThatThereAre() {
+    CommandRun run = CommandRun.of("sim", "--without", "luck");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("no rule \"luck\"").contains("own-term").contains("seal");
+  }
+
+  @Test
+  void aRuleOfAnotherProtocolIsRefused() {
+    CommandRun run = CommandRun.of("sim", "--without", "seal", "--backend", "raft");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("seal is a rule of s3, and --backend is raft");
+  }
+}
