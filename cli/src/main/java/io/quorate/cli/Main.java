@@ -13,6 +13,7 @@ import io.quorate.cli.serve.ServeCommand;
 import io.quorate.cli.sim.LabCommand;
 import io.quorate.cli.sim.SimCommand;
 import io.quorate.cli.status.StatusCommand;
+import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.CommandLines;
 import java.util.Objects;
 import java.util.logging.LogManager;
@@ -20,8 +21,6 @@ import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The {@code quorate} command. */
 @Command(
@@ -32,7 +31,6 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 fine, 1 ran and failed, 2 wrong use or configuration.",
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },
-    mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
     subcommands = {
       BenchCommand.class,
@@ -47,13 +45,7 @@ import picocli.CommandLine.Spec;
       S3Commands.class,
       GenerateCompletion.class
     })
-public final class Main implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
+public final class Main extends CommandGroup {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] args) {

@@ -8,30 +8,27 @@ import io.quorate.cli.recovery.RepairCommand;
 import io.quorate.cli.recovery.RestoreCommand;
 import io.quorate.cli.recovery.VerifyCommand;
 import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.Failures;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin}: what operators ask of a running group, or of its files. */
 @Command(
     name = "admin",
-    mixinStandardHelpOptions = true,
     description =
         "Changes members, hands leadership over, takes snapshots and backups, restores them, looks"
             + " after effects, verifies logs, finds out what is slow, upgrades the state machine,"
@@ -55,21 +52,12 @@ import picocli.CommandLine.Spec;
       CheckCommand.class,
       BundleCommand.class
     })
-public final class AdminCommands implements Runnable {
-  @Spec private CommandSpec spec;
+public final class AdminCommands extends CommandGroup {
 
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
-
-  /** {@code quorate admin transfer}. */
   @Command(
       name = "transfer",
-      mixinStandardHelpOptions = true,
       description = "Lets the leader hand over to another replica, without losing a command.")
-  static final class Transfer implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  static final class Transfer extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(
@@ -95,19 +83,17 @@ public final class AdminCommands implements Runnable {
         client
             .transferLeadership(from, target)
             .get(group.timeout().toMillis(), TimeUnit.MILLISECONDS);
-        print(spec, from + " has handed leadership over" + target.map(t -> " to " + t).orElse(""));
+        out()
+            .println(from + " has handed leadership over" + target.map(t -> " to " + t).orElse(""));
         return 0;
       }
     }
   }
 
-  /** {@code quorate admin snapshot}. */
   @Command(
       name = "snapshot",
-      mixinStandardHelpOptions = true,
       description = "Lets replicas take a snapshot now; the log before it may go.")
-  static final class Snapshot implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  static final class Snapshot extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(
@@ -135,7 +121,7 @@ public final class AdminCommands implements Runnable {
                       failure == null ? "" : Failures.sentence(Failures.unwrap(failure)));
           String failure = done.join();
           failures += failure.isEmpty() ? 0 : 1;
-          print(spec, each + (failure.isEmpty() ? " has a new snapshot" : " failed: " + failure));
+          out().println(each + (failure.isEmpty() ? " has a new snapshot" : " failed: " + failure));
         }
         return failures == 0 ? 0 : 1;
       }
@@ -150,11 +136,5 @@ public final class AdminCommands implements Runnable {
     }
     List<String> names = client.members().keySet().stream().map(NodeId::value).toList();
     throw CommandFailure.wrongUse(name + " is not one of the members " + String.join(", ", names));
-  }
-
-  private static void print(CommandSpec spec, String line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
   }
 }

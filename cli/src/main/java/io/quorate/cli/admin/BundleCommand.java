@@ -7,6 +7,7 @@ import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.CommandLines;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,7 +24,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -31,14 +31,11 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin bundle}. */
 @Command(
     name = "bundle",
-    mixinStandardHelpOptions = true,
     description = "Collects in one zip file what is needed to help with a group.",
     footer = {
       "",
@@ -46,12 +43,11 @@ import picocli.CommandLine.Spec;
           + " admin check, and what admin inspect says of the folders on this machine. No commands"
           + " or data of users. Add the logs of the replicas yourself."
     })
-final class BundleCommand implements Callable<Integer> {
+final class BundleCommand extends Subcommand {
   private static final Pattern SECRET_KEY =
       Pattern.compile("(?im)^(\\s*\\S*(?:secret|password|token|credential)\\S*\\s*=\\s*).*$");
   private static final Pattern SECRET_IN_URL = Pattern.compile("://[^/@\\s\"]+@");
 
-  @Spec private CommandSpec spec;
   @Mixin private GroupOptions group;
 
   @Option(
@@ -85,9 +81,7 @@ final class BundleCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw CommandFailure.failed("cannot write " + file + ": " + e);
     }
-    PrintWriter screen = spec.commandLine().getOut();
-    screen.println(file + " is complete; look into it before you send it");
-    screen.flush();
+    out().println(file + " is complete; look into it before you send it");
     return 0;
   }
 
@@ -112,7 +106,6 @@ final class BundleCommand implements Callable<Integer> {
         .setOut(both)
         .setErr(both)
         .execute(arguments.toArray(new String[0]));
-    both.flush();
     return text.toString();
   }
 
@@ -127,7 +120,7 @@ final class BundleCommand implements Callable<Integer> {
     """
         .formatted(
             time,
-            spec.root().version()[0],
+            spec().root().version()[0],
             System.getProperty("java.vm.version"),
             System.getProperty("java.vendor"),
             System.getProperty("os.name"),

@@ -12,6 +12,7 @@ import io.quorate.cli.support.Failures;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
@@ -24,18 +25,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin check}. */
 @Command(
     name = "check",
-    mixinStandardHelpOptions = true,
     description = "Says whether a running group is fast enough for its settings, and why not.",
     footer = {
       "",
@@ -43,8 +40,7 @@ import picocli.CommandLine.Spec;
           + " has its usual load.",
       "Ends with 1 if anything is bad."
     })
-final class CheckCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class CheckCommand extends Subcommand {
   @Mixin private GroupOptions group;
 
   @Option(names = "--json", description = "One JSON object instead of a table.")
@@ -73,7 +69,7 @@ final class CheckCommand implements Callable<Integer> {
       findings.addAll(
           GroupCheck.of(sights, leads, group.settings().map(CheckCommand::timeout).orElse(null)));
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     boolean good = findings.stream().noneMatch(each -> each.result() == Result.BAD);
     if (json) {
       out.println(json(findings, good));
@@ -87,7 +83,6 @@ final class CheckCommand implements Callable<Integer> {
               ? "the group is fast enough for its settings, as far as could be found out"
               : "the group is not as its settings want it: see what is bad");
     }
-    out.flush();
     return good ? 0 : 1;
   }
 

@@ -5,12 +5,16 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.PendingEffect;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.outbox.Origin;
+import io.quorate.node.GroupAdmin;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
@@ -20,20 +24,16 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin effects}: what a group has to do in the world outside, and did not yet. */
 @Command(
     name = "effects",
-    mixinStandardHelpOptions = true,
     description = "Shows effects that are not done; has dead letters tried again, or drops them.",
     subcommands = {
       EffectCommands.ListAll.class,
@@ -41,22 +41,10 @@ import picocli.CommandLine.Spec;
       EffectCommands.Retry.class,
       EffectCommands.Drop.class
     })
-final class EffectCommands implements Runnable {
+final class EffectCommands extends CommandGroup {
 
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
-
-  /** {@code quorate admin effects list}. */
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Lists effects that are not done, the oldest first.")
-  static final class ListAll implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  @Command(name = "list", description = "Lists effects that are not done, the oldest first.")
+  static final class ListAll extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--dead", description = "Only dead letters.")
@@ -70,7 +58,7 @@ final class EffectCommands implements Runnable {
 
     @Override
     public Integer call() {
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       Table table = new Table("EFFECT", "TYPE", "KEY", "AGE", "FAILURES", "NEXT", "LAST FAILURE");
       int count = 0;
       try (QuorateClient client = group.connect()) {
@@ -88,7 +76,6 @@ final class EffectCommands implements Runnable {
       } else if (!json) {
         out.println(dead ? "there are no dead letters" : "no effects wait");
       }
-      out.flush();
       return 0;
     }
 
@@ -105,13 +92,8 @@ final class EffectCommands implements Runnable {
     }
   }
 
-  /** {@code quorate admin effects show}. */
-  @Command(
-      name = "show",
-      mixinStandardHelpOptions = true,
-      description = "Shows one effect with its payload.")
-  static final class Show implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  @Command(name = "show", description = "Shows one effect with its payload.")
+  static final class Show extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Parameters(paramLabel = "<effect>", description = "As admin effects list names it.")
@@ -133,7 +115,7 @@ final class EffectCommands implements Runnable {
     }
 
     private void print(PendingEffect listed) {
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       if (json) {
         out.println(json(listed, true));
       } else {
@@ -145,48 +127,31 @@ final class EffectCommands implements Runnable {
                         + ": "
                         + Formats.printable(field.getValue().asText())));
       }
-      out.flush();
     }
   }
 
-  /** {@code quorate admin effects retry}. */
-  @Command(
-      name = "retry",
-      mixinStandardHelpOptions = true,
-      description = "Has effects attempted at once, and as often as new ones.")
-  static final class Retry implements Callable<Integer> {
-    @Spec private CommandSpec spec;
-    @Mixin private GroupOptions group;
-    @Mixin private Chosen chosen;
-
+  @Command(name = "retry", description = "Has effects attempted at once, and as often as new ones.")
+  static final class Retry extends Change {
     @Override
     public Integer call() {
-      try (QuorateClient client = group.connect()) {
-        return chosen.each(client, spec, client.admin()::retryEffect, "will be attempted again");
-      }
+      return applyToEach(GroupAdmin::retryEffect, "will be attempted again");
     }
   }
 
-  /** {@code quorate admin effects drop}. */
   @Command(
       name = "drop",
-      mixinStandardHelpOptions = true,
       description = "Forgets effects for good; those under way may still be done.")
-  static final class Drop implements Callable<Integer> {
-    @Spec private CommandSpec spec;
-    @Mixin private GroupOptions group;
-    @Mixin private Chosen chosen;
-
+  static final class Drop extends Change {
     @Override
     public Integer call() {
-      try (QuorateClient client = group.connect()) {
-        return chosen.each(client, spec, client.admin()::dropEffect, "is dropped");
-      }
+      return applyToEach(GroupAdmin::dropEffect, "is dropped");
     }
   }
 
-  /** Which effects a command is about. */
-  static final class Chosen {
+  /** A command that changes the named effects, or all dead letters. */
+  abstract static class Change extends Subcommand {
+    @Mixin private GroupOptions group;
+
     @Parameters(
         paramLabel = "<effect>",
         arity = "0..*",
@@ -202,11 +167,17 @@ final class EffectCommands implements Runnable {
         description = "With --dead: only those of this type.")
     private @Nullable String type;
 
-    private interface Action {
-      CompletableFuture<Boolean> on(String effect);
+    interface Action {
+      CompletableFuture<Boolean> on(GroupAdmin admin, String effect);
     }
 
-    private int each(QuorateClient client, CommandSpec spec, Action action, String done) {
+    int applyToEach(Action action, String done) {
+      try (QuorateClient client = group.connect()) {
+        return applyToEach(client, action, done);
+      }
+    }
+
+    private int applyToEach(QuorateClient client, Action action, String done) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
         throw CommandFailure.wrongUse(
             "name effects, as in 4711.0, or say --dead for all dead letters, with --type or"
@@ -217,17 +188,15 @@ final class EffectCommands implements Runnable {
       if (dead) {
         all(client, true, type).forEach(listed -> ids.add(listed.id()));
       }
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       int missing = 0;
       for (String id : ids) {
-        boolean there = action.on(id).join();
+        boolean there = action.on(client.admin(), id).join();
         missing += there ? 0 : 1;
         out.println(id + " " + (there ? done : "is done, was dropped, or never was"));
-        out.flush();
       }
       if (ids.isEmpty()) {
         out.println("there are no dead letters");
-        out.flush();
       }
       return missing == 0 ? 0 : 1;
     }
@@ -249,11 +218,7 @@ final class EffectCommands implements Runnable {
 
   /** Validates an id, so that a malformed one fails the command before anything is changed. */
   private static String id(String text) {
-    try {
-      return Origin.parse(text).toString();
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
-    }
+    return Arguments.parse("", () -> Origin.parse(text)).toString();
   }
 
   private static ObjectNode json(PendingEffect listed, boolean withPayload) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.Prices;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateStorage;
 import io.quorate.node.StoredCommands;
 import io.quorate.node.plugin.SharedLog.Inspection;
@@ -15,18 +16,14 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin inspect}. */
 @Command(
     name = "inspect",
-    mixinStandardHelpOptions = true,
     description = "Describes and verifies the files of a replica that does not run, or a bucket.",
     footer = {
       "",
@@ -37,9 +34,7 @@ import picocli.CommandLine.Spec;
       "in the last hour cost.",
       "Changes nothing. Ends with 1 if anything is damaged."
     })
-final class InspectCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+final class InspectCommand extends Subcommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "<data-dir>",
@@ -63,7 +58,7 @@ final class InspectCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     Path folder = directory;
     Path file = config;
     if ((folder == null) == (file == null)) {
@@ -87,7 +82,6 @@ final class InspectCommand implements Callable<Integer> {
         print(found, out);
       }
     }
-    out.flush();
     return whole ? 0 : 1;
   }
 
@@ -102,7 +96,6 @@ final class InspectCommand implements Callable<Integer> {
             : StoredCommands.inBucket(
                 Objects.requireNonNull(config), range.from(), range.to(), listing);
     log.damage().forEach(damage -> out.println("damaged: " + damage));
-    out.flush();
     if (log.matches() == 0) {
       throw CommandFailure.failed(
           log.lastIndex() == 0

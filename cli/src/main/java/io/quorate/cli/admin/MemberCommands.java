@@ -5,34 +5,30 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin members}, {@code add}, {@code replace}, {@code remove}, {@code move}. */
 final class MemberCommands {
   private MemberCommands() {}
 
-  /** {@code quorate admin members}. */
   @Command(
       name = "members",
-      mixinStandardHelpOptions = true,
       description = "Shows who is in the group, and who could fail now without stopping it.")
-  static final class Members implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  static final class Members extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--json", description = "One JSON object instead of a table.")
@@ -42,7 +38,7 @@ final class MemberCommands {
     public Integer call() {
       try (QuorateClient client = group.connect()) {
         LeaderView picture = LeaderView.of(client, group.timeout());
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
           out.println(json(picture));
         } else {
@@ -58,7 +54,6 @@ final class MemberCommands {
           table.print(out);
           out.println(picture.since() + "; " + picture.mayFail());
         }
-        out.flush();
         return 0;
       }
     }
@@ -84,8 +79,7 @@ final class MemberCommands {
   }
 
   /** What all changes have in common. */
-  abstract static class Change implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  abstract static class Change extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--force", description = "Do it although the group may stop by it.")
@@ -104,7 +98,7 @@ final class MemberCommands {
       MemberChange change = change();
       try (QuorateClient client = group.connect()) {
         MemberProgress progress =
-            new MemberProgress(client, change, group.timeout(), spec.commandLine());
+            new MemberProgress(client, change, group.timeout(), spec().commandLine());
         return dryRun ? progress.wouldDo(force) : progress.run(force, json);
       }
     }
@@ -129,17 +123,11 @@ final class MemberCommands {
   }
 
   private static NodeId node(String name) {
-    try {
-      return NodeId.of(name);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
-    }
+    return Arguments.parse("", () -> NodeId.of(name));
   }
 
-  /** {@code quorate admin add}. */
   @Command(
       name = "add",
-      mixinStandardHelpOptions = true,
       description = "Takes a new replica into the group; start it with quorate serve --join.",
       footer = {
         "",
@@ -162,10 +150,8 @@ final class MemberCommands {
     }
   }
 
-  /** {@code quorate admin replace}. */
   @Command(
       name = "replace",
-      mixinStandardHelpOptions = true,
       description = "Lets a new replica take the place of another one, dead or alive.",
       footer = {
         "",
@@ -189,10 +175,8 @@ final class MemberCommands {
     }
   }
 
-  /** {@code quorate admin remove}. */
   @Command(
       name = "remove",
-      mixinStandardHelpOptions = true,
       description = "Removes a replica from the group; its process ends by itself.")
   static final class Remove extends Change {
     @Parameters(paramLabel = "<node>", description = "The one that goes.")
@@ -204,11 +188,7 @@ final class MemberCommands {
     }
   }
 
-  /** {@code quorate admin move}. */
-  @Command(
-      name = "move",
-      mixinStandardHelpOptions = true,
-      description = "Tells the group that a replica has another address.")
+  @Command(name = "move", description = "Tells the group that a replica has another address.")
   static final class Move extends Change {
     @Parameters(index = "0", paramLabel = "<node>", description = "The one that moves.")
     private String moved;

@@ -33,7 +33,6 @@ final class MemberProgress {
   private final Duration timeout;
   private final PrintWriter out;
   private final PrintWriter err;
-  private String told = "";
   private boolean unclear;
 
   MemberProgress(
@@ -74,7 +73,6 @@ final class MemberProgress {
               .formatted(move.node(), move.address(), picture.addresses().get(move.node())));
     }
     out.println("nothing was changed");
-    out.flush();
     return 0;
   }
 
@@ -110,7 +108,9 @@ final class MemberProgress {
         if (!now.equals(state)) {
           state = now;
           movedNanos = System.nanoTime();
-          tell(now, json);
+          if (!json) {
+            err.println(now);
+          }
         }
       }
       Thread.sleep(LOOK_MILLIS);
@@ -196,14 +196,6 @@ final class MemberProgress {
         : what + ", but does not answer: start it with quorate serve --join";
   }
 
-  private void tell(String state, boolean json) {
-    if (!json && !state.equals(told)) {
-      told = state;
-      err.println(state);
-      err.flush();
-    }
-  }
-
   private int done(LeaderView picture, boolean json) {
     if (json) {
       ObjectNode object = Json.object();
@@ -213,7 +205,6 @@ final class MemberProgress {
     } else {
       out.println("the group has " + picture.configuration() + sentence());
     }
-    out.flush();
     return 0;
   }
 

@@ -2,8 +2,10 @@
 
 package io.quorate.cli.admin;
 
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Confirmation;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.core.apply.CommandId;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.node.SkipList;
@@ -14,26 +16,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin skip}: makes the replicas skip a command that crashes the state machine. */
 @Command(
     name = "skip",
-    mixinStandardHelpOptions = true,
     description = "Configures the replicas to skip a command that crashes the state machine.",
     footer = {
       "",
       "Adds the id to state-machine.skip in the configuration file. Give that setting to all"
           + " replicas, and restart them. See docs/upgrading.md."
     })
-final class SkipCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+final class SkipCommand extends Subcommand {
   @Parameters(
       paramLabel = "<id>",
       description = "The id from the replica's error message, such as 4711-9f3a12c4.")
@@ -51,9 +47,9 @@ final class SkipCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    CommandId id = parseId();
+    CommandId id = Arguments.parse("", () -> CommandId.parse(text));
     SkipList skipped = SkipList.read(config);
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (skipped.contains(id)) {
       out.println(config + " already skips " + id + ".");
     } else {
@@ -69,16 +65,7 @@ final class SkipCommand implements Callable<Integer> {
     }
     out.println("Give this setting to all replicas, including future ones, and restart them:");
     out.println("  " + skipped.lineWith(id));
-    out.flush();
     return 0;
-  }
-
-  private CommandId parseId() {
-    try {
-      return CommandId.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
-    }
   }
 
   /** One match is enough, since another log may have an uncommitted command at the same index. */

@@ -6,30 +6,26 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.GroupAdmin;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin upgrade}: activates a version of the state machine. */
 @Command(
     name = "upgrade",
-    mixinStandardHelpOptions = true,
     description = "Activates a new version of the state machine.",
     footer = {
       "",
       "Needed with state-machine.upgrade = manual, or while a voter is down. It cannot be undone:"
           + " code that is older than the active version stops. See docs/upgrading.md."
     })
-final class UpgradeCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class UpgradeCommand extends Subcommand {
   @Mixin private GroupOptions group;
 
   @Option(
@@ -53,7 +49,7 @@ final class UpgradeCommand implements Callable<Integer> {
       throw CommandFailure.wrongUse("--to must be 1 or higher, was " + to);
     }
     GroupAdmin.VersionChange result = send(to == null ? 0 : to);
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (json) {
       out.println(
           Json.object().put("dry_run", dryRun).put("from", result.from()).put("to", result.to()));
@@ -69,7 +65,6 @@ final class UpgradeCommand implements Callable<Integer> {
     } else {
       out.println("version " + result.to() + " is now active (was " + result.from() + ")");
     }
-    out.flush();
     return 0;
   }
 

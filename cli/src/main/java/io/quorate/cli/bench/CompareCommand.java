@@ -13,9 +13,8 @@ import io.quorate.bench.compare.Prices;
 import io.quorate.bench.compare.Run;
 import io.quorate.bench.compare.Sweep;
 import io.quorate.bench.report.Outcome;
-import io.quorate.cli.support.SizeConverter;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Terminal;
-import io.quorate.cli.support.TimeConverter;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Quantities;
 import io.quorate.s3.endpoint.Latency;
@@ -32,14 +31,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Runs the same load and the same fault on several backends and prints one table. */
 @Command(
@@ -52,11 +48,8 @@ import picocli.CommandLine.Spec;
           + " without warning in the middle, and the whole history is checked: a fast wrong run is"
           + " a failed run (exit code 1)."
     },
-    mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class CompareCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+public final class CompareCommand extends Subcommand {
   @Option(
       names = "--backends",
       split = ",",
@@ -83,7 +76,6 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--warmup",
       defaultValue = "3s",
       paramLabel = "TIME",
-      converter = TimeConverter.class,
       description = "Load before anything is measured (default: ${DEFAULT-VALUE}).")
   private Duration warmup;
 
@@ -91,7 +83,6 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--duration",
       defaultValue = "10s",
       paramLabel = "TIME",
-      converter = TimeConverter.class,
       description = "Load that is measured; the fault falls into its middle (default: 10s).")
   private Duration duration;
 
@@ -114,7 +105,6 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--payload",
       defaultValue = "256B",
       paramLabel = "SIZE",
-      converter = SizeConverter.class,
       description = "Size of a command (default: ${DEFAULT-VALUE}).")
   private DataSize payload;
 
@@ -248,8 +238,8 @@ public final class CompareCommand implements Callable<Integer> {
     Sweep sweep = sweep();
     sweep.points().forEach(point -> Contenders.check(point.options()));
     Path earlier = against;
-    PrintWriter out = spec.commandLine().getOut();
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter out = out();
+    PrintWriter err = err();
     CompareProgress progress = new CompareProgress(err, Terminal.shows(), sweep);
     progress.announce();
     List<Run> runs = sweep.run(progress);
@@ -265,14 +255,13 @@ public final class CompareCommand implements Callable<Integer> {
         .forEach(err::println);
     outcome.problems().forEach(err::println);
     err.println("report: " + report.resolve("report.html") + " (data: results.json beside it)");
-    err.flush();
     return outcome.exitCode();
   }
 
   private Sweep sweep() {
-    CompareOptions base = options();
     String wanted = sweep;
     try {
+      CompareOptions base = options();
       Sweep all =
           wanted == null
               ? Sweep.none(base)
@@ -282,60 +271,46 @@ public final class CompareCommand implements Callable<Integer> {
       }
       return all;
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+      throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
     }
   }
 
   private CompareOptions options() {
     refuseUnknown("backend", backends, Contenders.BACKENDS);
     refuseUnknown("peer", peers, Contenders.PEERS);
-    try {
-      return new CompareOptions(
-          Stream.concat(backends.stream(), peers.stream()).toList(),
-          replicas,
-          warmup,
-          duration,
-          clients,
-          rate,
-          payload.toIntBytes(),
-          percent(),
-          1024,
-          fault(),
-          repeat,
-          seed,
-          report,
-          store(),
-          new TreeMap<>(settings),
-          new Conditions(
-              choice("--layout", layout, Layout.values()),
-              choice("--durability", durability, Durability.values()),
-              consistency));
-    } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    return new CompareOptions(
+        Stream.concat(backends.stream(), peers.stream()).toList(),
+        replicas,
+        warmup,
+        duration,
+        clients,
+        rate,
+        payload.toIntBytes(),
+        percent(),
+        1024,
+        choice("--fault", fault, Fault.values()),
+        repeat,
+        seed,
+        report,
+        store(),
+        new TreeMap<>(settings),
+        new Conditions(
+            choice("--layout", layout, Layout.values()),
+            choice("--durability", durability, Durability.values()),
+            consistency));
   }
 
   private void refuseUnknown(String what, List<String> names, List<String> known) {
     for (String name : names) {
       if (!known.contains(name)) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw new IllegalArgumentException(
             "unknown " + what + " \"" + name + "\"; there are: " + String.join(", ", known));
       }
     }
   }
 
   private ObjectStoreOptions store() {
-    Latency latency = null;
-    for (Latency each : Latency.values()) {
-      if (each.name().toLowerCase(Locale.ROOT).equals(s3Latency)) {
-        latency = each;
-      }
-    }
-    if (latency == null) {
-      throw new IllegalArgumentException(
-          "--s3-latency must be none, standard or express, was \"" + s3Latency + "\"");
-    }
+    Latency latency = choice("--s3-latency", s3Latency, Latency.values());
     boolean embedded = s3.equals("embedded");
     if (!embedded && latency != Latency.NONE) {
       throw new IllegalArgumentException(
@@ -371,26 +346,15 @@ public final class CompareCommand implements Callable<Integer> {
 
   private static <E extends Enum<E>> E choice(String option, String text, E[] values) {
     List<String> words =
-        Arrays.stream(values).map(each -> each.name().toLowerCase(Locale.ROOT)).toList();
+        Arrays.stream(values)
+            .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .toList();
     int index = words.indexOf(text);
     if (index < 0) {
+      String others = String.join(", ", words.subList(0, words.size() - 1));
       throw new IllegalArgumentException(
-          option + " must be " + String.join(" or ", words) + ", was \"" + text + "\"");
+          option + " must be " + others + " or " + words.getLast() + ", was \"" + text + "\"");
     }
     return values[index];
-  }
-
-  private Fault fault() {
-    for (Fault each : Fault.values()) {
-      if (each.word().equals(fault)) {
-        return each;
-      }
-    }
-    throw new IllegalArgumentException(
-        "--fault must be "
-            + String.join(", ", Arrays.stream(Fault.values()).map(Fault::word).toList())
-            + ", was \""
-            + fault
-            + "\"");
   }
 }

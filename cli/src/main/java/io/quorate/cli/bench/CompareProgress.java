@@ -48,7 +48,6 @@ final class CompareProgress implements Comparison.Progress {
         sweep.runs(),
         sweep.runs() == 1 ? "run" : "runs",
         seconds(plannedSeconds()));
-    err.flush();
   }
 
   private long plannedSeconds() {
@@ -84,7 +83,6 @@ final class CompareProgress implements Comparison.Progress {
         point,
         of > 1 ? ", round " + round + " of " + of : "",
         seconds(left));
-    err.flush();
   }
 
   @Override
@@ -93,7 +91,6 @@ final class CompareProgress implements Comparison.Progress {
     measured = false;
     clear();
     err.println("  " + contender + ": " + what);
-    err.flush();
   }
 
   @Override
@@ -117,10 +114,10 @@ final class CompareProgress implements Comparison.Progress {
     if (terminal) {
       clear();
       err.print(line);
+      err.flush();
     } else {
       err.println(line);
     }
-    err.flush();
   }
 
   private void clear() {

@@ -7,9 +7,10 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
+import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.TimeConverter;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.core.log.Numbering;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
@@ -20,24 +21,19 @@ import io.quorate.samples.kv.KvResult.Page;
 import io.quorate.samples.kv.KvResult.Swap;
 import io.quorate.samples.kv.KvResult.Written;
 import io.quorate.samples.kv.KvStateMachine;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate kv}: the clients of the key-value service. */
 @Command(
     name = "kv",
-    mixinStandardHelpOptions = true,
     description = "Reads and writes the key-value service of a running group.",
     subcommands = {
       KvCommands.Get.class,
@@ -49,56 +45,59 @@ import picocli.CommandLine.Spec;
       KvCommands.Watch.class,
       LoadCommand.class
     })
-public final class KvCommands implements Runnable {
-  @Spec private CommandSpec spec;
+public final class KvCommands extends CommandGroup {
 
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
-
-  /** What the commands share: the way to the group and the form of the answer. */
-  static final class Shared {
+  /** The options and output formats of the commands that access single keys or ranges. */
+  abstract static class StoreCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--json", description = "One JSON object a line.")
     private boolean json;
 
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec spec;
+    /** Runs the command on the group's log, and returns the exit status. */
+    abstract int run(ReplicatedLog log) throws InterruptedException;
 
-    QuorateClient connect() {
-      return group.connect();
+    @Override
+    public Integer call() throws InterruptedException {
+      try (QuorateClient client = group.connect()) {
+        return run(client.log());
+      }
     }
 
     void print(String text, ObjectNode object) {
-      PrintWriter out = spec.commandLine().getOut();
-      out.println(json ? object.toString() : text);
-      out.flush();
+      out().println(json ? object.toString() : text);
     }
 
-    boolean json() {
-      return json;
-    }
-
-    void complain(String sentence) {
+    /** Prints the reason, or with {@code --json} the object if there is one. Returns status 1. */
+    int fail(String reason, @Nullable ObjectNode object) {
       if (!json) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println("quorate: " + sentence);
-        err.flush();
+        err().println("quorate: " + reason);
+      } else if (object != null) {
+        out().println(object);
+      }
+      return 1;
+    }
+  }
+
+  /** A command that changes one key, and therefore needs a session. */
+  abstract static class WriteCommand extends StoreCommand {
+    @Parameters(index = "0", paramLabel = "<key>")
+    String key;
+
+    abstract int write(KvClient store);
+
+    @Override
+    int run(ReplicatedLog log) {
+      try (KvClient store = KvClient.open(log).join()) {
+        return write(store);
       }
     }
-  }
 
-  /** Something to do with a client of the store, within a session. */
-  private interface Use {
-    int with(KvClient store);
-  }
-
-  private static int inSession(Shared shared, Use use) {
-    try (QuorateClient client = shared.connect();
-        KvClient store = KvClient.open(client.log()).join()) {
-      return use.with(store);
+    ObjectNode json(Written written) {
+      return Json.object()
+          .put("key", key)
+          .put("revision", written.revision())
+          .put("existed", written.existed());
     }
   }
 
@@ -109,102 +108,53 @@ public final class KvCommands implements Runnable {
         .put("revision", item.revision());
   }
 
-  /** {@code quorate kv get}. */
-  @Command(
-      name = "get",
-      mixinStandardHelpOptions = true,
-      description = "Prints the value of a key; ends with 1 if there is none.")
-  static final class Get implements Callable<Integer> {
-    @Mixin private Shared shared;
+  @Command(name = "get", description = "Prints the value of a key; ends with 1 if there is none.")
+  static final class Get extends StoreCommand {
     @Mixin private ReadOptions reads;
 
     @Parameters(paramLabel = "<key>")
     private String key;
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = shared.connect()) {
-        Optional<Item> item = KvClient.reading(client.log()).get(key, reads.consistency()).join();
-        if (item.isEmpty()) {
-          shared.complain("there is no key " + key);
-          if (shared.json()) {
-            shared.print("", Json.object().put("key", key).putNull("value"));
-          }
-          return 1;
-        }
-        shared.print(item.get().value(), json(item.get()));
-        return 0;
+    int run(ReplicatedLog log) {
+      Optional<Item> item = KvClient.reading(log).get(key, reads.consistency()).join();
+      if (item.isEmpty()) {
+        return fail("there is no key " + key, Json.object().put("key", key).putNull("value"));
       }
+      print(item.get().value(), json(item.get()));
+      return 0;
     }
   }
 
-  /** {@code quorate kv put}. */
-  @Command(name = "put", mixinStandardHelpOptions = true, description = "Sets a key.")
-  static final class Put implements Callable<Integer> {
-    @Mixin private Shared shared;
-
-    @Parameters(index = "0", paramLabel = "<key>")
-    private String key;
-
+  @Command(name = "put", description = "Sets a key.")
+  static final class Put extends WriteCommand {
     @Parameters(index = "1", paramLabel = "<value>")
     private String value;
 
     @Override
-    public Integer call() {
-      return inSession(
-          shared,
-          store -> {
-            Written written = store.put(key, value).join();
-            shared.print(
-                "ok, revision " + written.revision(),
-                Json.object()
-                    .put("key", key)
-                    .put("revision", written.revision())
-                    .put("existed", written.existed()));
-            return 0;
-          });
+    int write(KvClient store) {
+      Written written = store.put(key, value).join();
+      print("ok, revision " + written.revision(), json(written));
+      return 0;
     }
   }
 
-  /** {@code quorate kv delete}. */
-  @Command(
-      name = "delete",
-      mixinStandardHelpOptions = true,
-      description = "Removes a key; it need not exist.")
-  static final class Delete implements Callable<Integer> {
-    @Mixin private Shared shared;
-
-    @Parameters(paramLabel = "<key>")
-    private String key;
-
+  @Command(name = "delete", description = "Removes a key; it need not exist.")
+  static final class Delete extends WriteCommand {
     @Override
-    public Integer call() {
-      return inSession(
-          shared,
-          store -> {
-            Written written = store.delete(key).join();
-            shared.print(
-                written.existed() ? "deleted, revision " + written.revision() : "was not there",
-                Json.object()
-                    .put("key", key)
-                    .put("revision", written.revision())
-                    .put("existed", written.existed()));
-            return 0;
-          });
+    int write(KvClient store) {
+      Written written = store.delete(key).join();
+      print(
+          written.existed() ? "deleted, revision " + written.revision() : "was not there",
+          json(written));
+      return 0;
     }
   }
 
-  /** {@code quorate kv cas}. */
   @Command(
       name = "cas",
-      mixinStandardHelpOptions = true,
       description = "Sets a key if it has the expected value; ends with 1 if it has another.")
-  static final class CompareAndSet implements Callable<Integer> {
-    @Mixin private Shared shared;
-
-    @Parameters(index = "0", paramLabel = "<key>")
-    private String key;
-
+  static final class CompareAndSet extends WriteCommand {
     @Parameters(index = "1", paramLabel = "<value>")
     private String value;
 
@@ -225,47 +175,33 @@ public final class KvCommands implements Runnable {
     }
 
     @Override
-    public Integer call() {
+    int write(KvClient store) {
       Expected given = expected;
       Optional<String> wanted =
           given == null || given.absent ? Optional.empty() : Optional.ofNullable(given.value);
-      return inSession(
-          shared,
-          store -> {
-            Swap swap = store.compareAndSet(key, wanted, value).join();
-            ObjectNode json =
-                Json.object()
-                    .put("key", key)
-                    .put("swapped", swap.swapped())
-                    .put("revision", swap.revision())
-                    .put("value", swap.current().orElse(null));
-            if (swap.swapped()) {
-              shared.print("ok, revision " + swap.revision(), json);
-              return 0;
-            }
-            shared.complain(
-                swap.current()
-                    .map(current -> key + " has the value " + current)
-                    .orElse(key + " does not exist"));
-            if (shared.json()) {
-              shared.print("", json);
-            }
-            return 1;
-          });
+      Swap swap = store.compareAndSet(key, wanted, value).join();
+      ObjectNode json =
+          Json.object()
+              .put("key", key)
+              .put("swapped", swap.swapped())
+              .put("revision", swap.revision())
+              .put("value", swap.current().orElse(null));
+      if (swap.swapped()) {
+        print("ok, revision " + swap.revision(), json);
+        return 0;
+      }
+      return fail(
+          swap.current()
+              .map(current -> key + " has the value " + current)
+              .orElse(key + " does not exist"),
+          json);
     }
   }
 
-  /** {@code quorate kv incr}. */
   @Command(
       name = "incr",
-      mixinStandardHelpOptions = true,
       description = "Adds to the whole number that is a key's value and prints the sum.")
-  static final class Increment implements Callable<Integer> {
-    @Mixin private Shared shared;
-
-    @Parameters(paramLabel = "<key>")
-    private String key;
-
+  static final class Increment extends WriteCommand {
     @Option(
         names = "--by",
         paramLabel = "<number>",
@@ -274,25 +210,18 @@ public final class KvCommands implements Runnable {
     private long delta;
 
     @Override
-    public Integer call() {
-      return inSession(
-          shared,
-          store -> {
-            long sum = store.increment(key, delta).join();
-            shared.print(Long.toString(sum), Json.object().put("key", key).put("value", sum));
-            return 0;
-          });
+    int write(KvClient store) {
+      long sum = store.increment(key, delta).join();
+      print(Long.toString(sum), Json.object().put("key", key).put("value", sum));
+      return 0;
     }
   }
 
-  /** {@code quorate kv scan}. */
   @Command(
       name = "scan",
-      mixinStandardHelpOptions = true,
       description = "Prints keys and values in ascending order of the keys.",
       footer = {"", "Each page is read at one instant; a scan of several pages is not."})
-  static final class Scan implements Callable<Integer> {
-    @Mixin private Shared shared;
+  static final class Scan extends StoreCommand {
     @Mixin private ReadOptions reads;
 
     @Parameters(
@@ -310,37 +239,30 @@ public final class KvCommands implements Runnable {
     private long limit;
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = shared.connect()) {
-        KvClient store = KvClient.reading(client.log());
-        long left = limit <= 0 ? Long.MAX_VALUE : limit;
-        String after = "";
-        boolean more = true;
-        while (more && left > 0) {
-          int ask = (int) Math.min(left, KvStateMachine.ANSWER_ITEMS_MAX);
-          Page page = store.scan(prefix, after, ask, reads.consistency()).join();
-          for (Item item : page.items()) {
-            shared.print(item.key() + "\t" + item.value(), json(item));
-            after = item.key();
-            left--;
-          }
-          more = page.more();
+    int run(ReplicatedLog log) {
+      KvClient store = KvClient.reading(log);
+      long left = limit <= 0 ? Long.MAX_VALUE : limit;
+      String after = "";
+      boolean more = true;
+      while (more && left > 0) {
+        int ask = (int) Math.min(left, KvStateMachine.ANSWER_ITEMS_MAX);
+        Page page = store.scan(prefix, after, ask, reads.consistency()).join();
+        for (Item item : page.items()) {
+          print(item.key() + "\t" + item.value(), json(item));
+          after = item.key();
+          left--;
         }
-        return 0;
+        more = page.more();
       }
+      return 0;
     }
   }
 
-  /** {@code quorate kv watch}. */
-  @Command(
-      name = "watch",
-      mixinStandardHelpOptions = true,
-      description = "Prints changes as they happen, until it is interrupted.")
-  static final class Watch implements Callable<Integer> {
+  @Command(name = "watch", description = "Prints changes as they happen, until it is interrupted.")
+  static final class Watch extends StoreCommand {
     private static final int CHANGES_AT_ONCE = 500;
     private static final Duration QUIET_MAX = Duration.ofSeconds(5);
 
-    @Mixin private Shared shared;
     @Mixin private ReadOptions reads;
 
     @Parameters(
@@ -363,7 +285,6 @@ public final class KvCommands implements Runnable {
         names = "--every",
         paramLabel = "<time>",
         defaultValue = "200ms",
-        converter = TimeConverter.class,
         description =
             "How often to ask a group that tells of no changes, such as one of an older release;"
                 + " default ${DEFAULT-VALUE}.")
@@ -377,37 +298,35 @@ public final class KvCommands implements Runnable {
     private Duration patience = QUIET_MAX;
 
     @Override
-    public Integer call() throws InterruptedException {
-      try (QuorateClient client = shared.connect()) {
-        KvClient store = KvClient.reading(client.log());
-        Long from = since;
-        seen = from != null ? from : latest(store);
-        left = count == null ? Long.MAX_VALUE : count;
-        while (left > 0) {
-          int ask = (int) Math.min(left, CHANGES_AT_ONCE);
-          Changes changes = store.changes(prefix, seen, ask, reads.consistency()).join();
-          if (changes.lost()) {
-            shared.complain(
-                "changes after revision "
-                    + seen
-                    + " are no longer kept, or a recovery has cut the history before it; scan, then"
-                    + " watch again");
-            return 1;
-          }
-          changes.changes().forEach(this::print);
-          seen = changes.upTo();
-          if (!changes.changes().isEmpty()) {
-            patience = every; // no event had told of them
-          } else if (!follow(client.log())) {
-            shared.complain(
-                "a recovery has cut the history, and changes up to revision "
-                    + seen
-                    + " may have been undone; scan, then watch again");
-            return 1;
-          }
+    int run(ReplicatedLog log) throws InterruptedException {
+      KvClient store = KvClient.reading(log);
+      Long from = since;
+      seen = from != null ? from : latest(store);
+      left = count == null ? Long.MAX_VALUE : count;
+      while (left > 0) {
+        int ask = (int) Math.min(left, CHANGES_AT_ONCE);
+        Changes changes = store.changes(prefix, seen, ask, reads.consistency()).join();
+        if (changes.lost()) {
+          return fail(
+              "changes after revision "
+                  + seen
+                  + " are no longer kept, or a recovery has cut the history before it; scan, then"
+                  + " watch again",
+              null);
         }
-        return 0;
+        changes.changes().forEach(this::print);
+        seen = changes.upTo();
+        if (!changes.changes().isEmpty()) {
+          patience = every; // no event had told of them
+        } else if (!follow(log)) {
+          return fail(
+              "a recovery has cut the history, and changes up to revision "
+                  + seen
+                  + " may have been undone; scan, then watch again",
+              null);
+        }
       }
+      return 0;
     }
 
     /**
@@ -459,7 +378,7 @@ public final class KvCommands implements Runnable {
               + "\t"
               + change.key()
               + change.value().map(value -> "\t" + value).orElse("");
-      shared.print(text, json);
+      print(text, json);
     }
   }
 }

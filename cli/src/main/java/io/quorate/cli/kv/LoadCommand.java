@@ -13,8 +13,7 @@ import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ProgressBar;
-import io.quorate.cli.support.SizeConverter;
-import io.quorate.cli.support.Terminal;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.DataSize;
 import io.quorate.samples.kv.KvClient;
@@ -33,7 +32,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -44,10 +42,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code quorate kv load}: many keys at once, each exactly once.
@@ -58,7 +54,6 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "load",
-    mixinStandardHelpOptions = true,
     description = "Loads keys and values, many at a time, and resumes where it was stopped.",
     footer = {
       "",
@@ -69,13 +64,12 @@ import picocli.CommandLine.Spec;
           + " and each line takes effect once, in the order of the file.",
       "A load that is complete is forgotten: running it again loads everything again."
     })
-final class LoadCommand implements Callable<Integer> {
+final class LoadCommand extends Subcommand {
   private static final int OUTSTANDING_MAX = 1024;
 
   /** Fits into whatever {@code limits.command} may say. */
   private static final int SMALL_BYTES = 1000;
 
-  @Spec private CommandSpec spec;
   @Mixin private GroupOptions group;
 
   @ArgGroup(multiplicity = "1")
@@ -85,7 +79,6 @@ final class LoadCommand implements Callable<Integer> {
       names = "--value-size",
       paramLabel = "<size>",
       defaultValue = "256B",
-      converter = SizeConverter.class,
       description = "Size of each generated value; default ${DEFAULT-VALUE}.")
   private DataSize valueSize;
 
@@ -196,26 +189,23 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   private void print(LoadSource source) throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
     try (LoadSource.Lines lines = source.open()) {
       for (Item item = lines.next(); item != null; item = lines.next()) {
-        out.println(Json.object().put("key", item.key()).put("value", item.value()));
+        out().println(Json.object().put("key", item.key()).put("value", item.value()));
       }
     }
-    out.flush();
   }
 
   private int load(LoadSource source, KvClient store) throws IOException, InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter err = err();
     long before = store.loadedLines(source.id()).join();
     if (before > 0) {
       err.println("going on after the first " + Formats.count(before) + " keys");
-      err.flush();
     } else {
       refuseTooLarge(source.largest(), store);
     }
     Tally tally = new Tally(outstanding, before);
-    ProgressBar bar = new ProgressBar(err, Terminal.shows(), source.count(), before);
+    ProgressBar bar = new ProgressBar(err, source.count(), before);
     send(source, store, before, tally, bar);
     while (!tally.free.tryAcquire(outstanding, 100, TimeUnit.MILLISECONDS)) {
       bar.update(tally.applied.get());
@@ -294,7 +284,7 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   private void report(long count, long resumedAfter, Tally tally, double seconds) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     long sent = count - resumedAfter;
     if (json) {
       ObjectNode object = Json.object();
@@ -312,6 +302,5 @@ final class LoadCommand implements Callable<Integer> {
               seconds,
               Formats.count(Math.round(sent / Math.max(seconds, 1e-3)))));
     }
-    out.flush();
   }
 }

@@ -6,22 +6,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.backup.BackupManifest;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin backup}. */
 @Command(
     name = "backup",
-    mixinStandardHelpOptions = true,
     description = "Copies the state of a running group into a file or a bucket.",
     footer = {
       "",
@@ -30,8 +27,7 @@ import picocli.CommandLine.Spec;
       "A bucket is reached as the section backup.s3 of --config says, or else its section s3:"
           + " region, endpoint, credentials."
     })
-public final class BackupCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+public final class BackupCommand extends Subcommand {
   @Mixin private GroupOptions group;
 
   @Option(
@@ -50,12 +46,12 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Backups backups = group.backups();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     try (QuorateClient client = group.connect()) {
       if (dryRun) {
         print(backups.intend(client, to), out);
       } else {
-        BackupProgressBar bar = new BackupProgressBar(spec.commandLine().getErr());
+        BackupProgressBar bar = new BackupProgressBar(err());
         BackupManifest taken = backups.take(client, to, bar);
         bar.end();
         out.println(
@@ -64,7 +60,6 @@ public final class BackupCommand implements Callable<Integer> {
                 : to + " has " + BackupFormats.sentence(taken));
       }
     }
-    out.flush();
     return 0;
   }
 

@@ -23,7 +23,6 @@ final class BackupProgressBar implements BackupProgress {
   public void begins(String what) {
     if (Terminal.shows()) {
       err.println(what);
-      err.flush();
     }
   }
 
@@ -31,7 +30,7 @@ final class BackupProgressBar implements BackupProgress {
   public void at(long doneBytes, long totalBytes) {
     ProgressBar present = bar;
     if (present == null) {
-      present = new ProgressBar(err, Terminal.shows(), totalBytes, 0, Formats::bytes);
+      present = new ProgressBar(err, totalBytes, 0, Formats::bytes);
       bar = present;
     }
     done = doneBytes;

@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** Warns when a recovery, whose numbering depends on the time, runs with a clock that is behind. */
 final class ClockWarning {
@@ -19,9 +18,8 @@ final class ClockWarning {
    *
    * @param data what was written then
    */
-  static void ifBehind(Instant now, Instant written, String data, CommandSpec spec) {
+  static void ifBehind(Instant now, Instant written, String data, PrintWriter err) {
     if (now.plus(SKEW_MAX).isBefore(written)) {
-      PrintWriter err = spec.commandLine().getErr();
       err.println(
           "warning: the time of this recovery ("
               + now.truncatedTo(ChronoUnit.SECONDS)
@@ -31,7 +29,6 @@ final class ClockWarning {
               + written
               + "). Correct the clock if it is behind, or indexes and epochs may repeat those of"
               + " an earlier recovery");
-      err.flush();
     }
   }
 }

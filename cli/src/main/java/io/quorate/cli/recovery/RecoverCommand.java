@@ -4,9 +4,12 @@ package io.quorate.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Confirmation;
+import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateStorage;
@@ -17,17 +20,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate recover}: the way back after disks or machines are lost. */
 @Command(
     name = "recover",
-    mixinStandardHelpOptions = true,
     description = "Brings back a replica whose disk is lost, or a group that has lost a majority.",
     footer = {
       "",
@@ -40,9 +39,7 @@ import picocli.CommandLine.Spec;
           + " longest log. A backup may be newer: see quorate admin restore.",
       "With backend = s3 nothing is to be recovered."
     })
-public final class RecoverCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+public final class RecoverCommand extends Subcommand {
   @Option(
       names = "--amnesia",
       description = "Confirms that everything this replica had on its disk is lost for good.")
@@ -92,13 +89,15 @@ public final class RecoverCommand implements Callable<Integer> {
       throw CommandFailure.wrongUse(
           "--force-members names the survivor itself, and goes with neither --amnesia nor --node");
     }
-    return survivor == null ? recoverDisk() : goOnAlone(nodeId("--force-members", survivor));
+    return survivor == null
+        ? recoverDisk()
+        : goOnAlone(Arguments.nodeId("--force-members", survivor));
   }
 
   private int goOnAlone(NodeId self) throws IOException {
     QuorateConfig effective = QuorateConfig.load(config, self, overrides);
-    PrintWriter out = spec.commandLine().getOut();
-    PrintWriter talk = json ? spec.commandLine().getErr() : out;
+    PrintWriter out = out();
+    PrintWriter talk = json ? err() : out;
     try (LastSurvivor last = LastSurvivor.open(effective)) {
       Instant written = last.lastWritten().truncatedTo(ChronoUnit.SECONDS);
       talk.println(
@@ -114,7 +113,7 @@ public final class RecoverCommand implements Callable<Integer> {
               + last.members()
               + ": what the others acknowledged and it never got is lost for good");
       talk.println("epochs and indexes would continue above " + last.continuesAbove());
-      ClockWarning.ifBehind(Instant.now(), written, "the last log entry", spec);
+      ClockWarning.ifBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
         Confirmation.require("write yes to go on: ", talk);
       }
@@ -143,8 +142,6 @@ public final class RecoverCommand implements Callable<Integer> {
                 + "then add members: start each with quorate serve --join and an empty data"
                 + " directory, and run quorate admin add. The old directories of former members are"
                 + " refused");
-    talk.flush();
-    out.flush();
     return 0;
   }
 
@@ -152,23 +149,9 @@ public final class RecoverCommand implements Callable<Integer> {
   private String serve(NodeId replica) {
     StringBuilder command =
         new StringBuilder("quorate serve --config " + config + " --node " + replica);
-    overrides.forEach((key, value) -> {
-      String setting = key + "=" + value;
-      command.append(" --set ");
-      command.append(
-          setting.matches("[A-Za-z0-9_./:=,@%+-]+")
-              ? setting
-              : "'" + setting.replace("'", "'\\''") + "'");
-    });
+    overrides.forEach(
+        (key, value) -> command.append(" --set ").append(Formats.shellWord(key + "=" + value)));
     return command.toString();
-  }
-
-  private static NodeId nodeId(String option, String name) {
-    try {
-      return NodeId.of(name);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(option + ": " + e.getMessage());
-    }
   }
 
   private int recoverDisk() {
@@ -181,16 +164,15 @@ public final class RecoverCommand implements Callable<Integer> {
     if (name == null) {
       throw CommandFailure.wrongUse("Missing required option: '--node=<name>'");
     }
-    NodeId lost = nodeId("--node", name);
+    NodeId lost = Arguments.nodeId("--node", name);
     QuorateConfig effective = QuorateConfig.load(config, lost, overrides);
     Path directory = QuorateStorage.recover(effective);
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.println(lost + " of group " + effective.group() + " is prepared in " + directory + ":");
     out.println(
         "its next start takes part in nothing until enough healthy replicas, the leader among them,"
             + " have answered, and it has their log");
     out.println("start it with: " + serve(lost));
-    out.flush();
     return 0;
   }
 }

@@ -3,8 +3,10 @@
 package io.quorate.cli.recovery;
 
 import io.quorate.api.NodeId;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.ReplicaRepair;
 import io.quorate.node.backup.BackupProgress;
@@ -15,26 +17,20 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin repair}: gives a diverged replica the state of a healthy peer. */
 @Command(
     name = "repair",
-    mixinStandardHelpOptions = true,
     description = "Replaces the state of a stopped, diverged replica with that of a healthy peer.",
     footer = {
       "",
       "Run it on the replica's machine. The replica keeps its log and its votes. If the command is"
           + " interrupted, run it again. See docs/upgrading.md."
     })
-public final class RepairCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+public final class RepairCommand extends Subcommand {
   @Option(
       names = "--config",
       required = true,
@@ -63,14 +59,14 @@ public final class RepairCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    NodeId self = nodeId("--node", node);
-    Optional<NodeId> peer = Optional.ofNullable(from).map(name -> nodeId("--from", name));
+    NodeId self = Arguments.nodeId("--node", node);
+    Optional<NodeId> peer = Optional.ofNullable(from).map(name -> Arguments.nodeId("--from", name));
     if (peer.equals(Optional.of(self))) {
       throw CommandFailure.wrongUse("--from must name another replica than --node");
     }
     ReplicaRepair.Result result =
         ReplicaRepair.run(QuorateConfig.load(config, self, overrides), peer, BackupProgress.NONE);
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.printf(
         Locale.ROOT,
         "%s now has the state of %s up to command %d (%s). Start it again.%n",
@@ -78,15 +74,6 @@ public final class RepairCommand implements Callable<Integer> {
         result.peer(),
         result.index(),
         Formats.bytes(result.sizeBytes()));
-    out.flush();
     return 0;
-  }
-
-  private static NodeId nodeId(String option, String name) {
-    try {
-      return NodeId.of(name);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(option + ": " + e.getMessage());
-    }
   }
 }

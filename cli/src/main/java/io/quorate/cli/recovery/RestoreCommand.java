@@ -5,8 +5,9 @@ package io.quorate.cli.recovery;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
 import io.quorate.node.RestorePlan;
 import java.io.IOException;
@@ -18,18 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin restore}. */
 @Command(
     name = "restore",
-    mixinStandardHelpOptions = true,
     description = "Makes a new group of a backup; of any backend, whatever the old one had.",
     footer = {
       "",
@@ -39,9 +36,7 @@ import picocli.CommandLine.Spec;
           + " bucket afterwards.",
       "Refuses a folder or a prefix that holds a group already."
     })
-public final class RestoreCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+public final class RestoreCommand extends Subcommand {
   @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
   private String from;
 
@@ -78,12 +73,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Optional<NodeId> only;
-    try {
-      only = Optional.ofNullable(node).map(NodeId::of);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse("--node: " + e.getMessage());
-    }
+    Optional<NodeId> only = Optional.ofNullable(node).map(name -> Arguments.nodeId("--node", name));
     Long number = restore;
     RestorePlan plan =
         Backups.configured(config, overrides)
@@ -94,19 +84,18 @@ public final class RestoreCommand implements Callable<Integer> {
                 only,
                 number == null ? OptionalLong.empty() : OptionalLong.of(number));
     ClockWarning.ifBehind(
-        Instant.ofEpochSecond(plan.restore()), plan.manifest().taken(), "the backup", spec);
+        Instant.ofEpochSecond(plan.restore()), plan.manifest().taken(), "the backup", err());
     if (!dryRun) {
-      BackupProgressBar bar = new BackupProgressBar(spec.commandLine().getErr());
+      BackupProgressBar bar = new BackupProgressBar(err());
       plan.carryOut(bar);
       bar.end();
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (json) {
       out.println(json(plan));
     } else {
       print(plan, out);
     }
-    out.flush();
     return 0;
   }
 

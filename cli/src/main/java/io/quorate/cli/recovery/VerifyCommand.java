@@ -2,29 +2,24 @@
 
 package io.quorate.cli.recovery;
 
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
 import io.quorate.node.backup.BackupManifest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate admin verify}. */
 @Command(
     name = "verify",
-    mixinStandardHelpOptions = true,
     description = "Reads a backup to its end and compares all its checksums.",
     footer = {"", "Ends with 1 if it is damaged, and says what is wrong with it."})
-public final class VerifyCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+public final class VerifyCommand extends Subcommand {
   @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
   private String from;
 
@@ -48,11 +43,11 @@ public final class VerifyCommand implements Callable<Integer> {
     if (dryRun) {
       manifest = backups.describe(from);
     } else {
-      BackupProgressBar bar = new BackupProgressBar(spec.commandLine().getErr());
+      BackupProgressBar bar = new BackupProgressBar(err());
       manifest = backups.verify(from, bar);
       bar.end();
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (json) {
       out.println(BackupFormats.json(from, manifest).put("verified", !dryRun));
     } else {
@@ -61,7 +56,6 @@ public final class VerifyCommand implements Callable<Integer> {
               + (dryRun ? " says that it has " : " is whole: ")
               + BackupFormats.sentence(manifest));
     }
-    out.flush();
     return 0;
   }
 }

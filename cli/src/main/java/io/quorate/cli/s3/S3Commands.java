@@ -4,8 +4,11 @@ package io.quorate.cli.s3;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketAccess;
@@ -14,6 +17,7 @@ import io.quorate.s3.endpoint.Latency;
 import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.ProbeReport;
+import io.quorate.s3.probe.Requirement;
 import io.quorate.s3.probe.StoreProbe;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,32 +27,20 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate s3}: a server to try the S3 backend on, and the probe of one to rely upon. */
 @Command(
     name = "s3",
-    mixinStandardHelpOptions = true,
     description = "Serves S3 for development, finds out whether a bucket can be relied upon.",
     subcommands = {S3Commands.Serve.class, S3Commands.Probe.class})
-public final class S3Commands implements Runnable {
-  @Spec private CommandSpec spec;
+public final class S3Commands extends CommandGroup {
 
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
-
-  /** {@code quorate s3 serve}. */
   @Command(
       name = "serve",
-      mixinStandardHelpOptions = true,
       description = "Runs a small S3 server on the loopback interface until SIGTERM or SIGINT.",
       footer = {
         "",
@@ -57,9 +49,7 @@ public final class S3Commands implements Runnable {
         "Faults are shares of requests: --faults errors=0.01,lost=0.01,late=0.01,seed=7; there are"
             + " throttled, conflicts and slow-lists, too."
       })
-  static final class Serve implements Callable<Integer> {
-    @Spec private CommandSpec spec;
-
+  static final class Serve extends Subcommand {
     @Option(
         names = "--port",
         paramLabel = "<port>",
@@ -91,20 +81,10 @@ public final class S3Commands implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      if (port < 0 || port > 65_535) {
-        throw CommandFailure.wrongUse("--port must be between 0 and 65535, was " + port);
-      }
+      Arguments.checkPort(port);
       S3Endpoint endpoint = start();
-      CountDownLatch ended = new CountDownLatch(1);
-      Runtime.getRuntime()
-          .addShutdownHook(
-              new Thread(
-                  () -> {
-                    endpoint.close();
-                    ended.countDown();
-                  },
-                  "s3-stop"));
-      PrintWriter out = spec.commandLine().getOut();
+      CountDownLatch ended = onShutdown(endpoint::close, "s3-stop");
+      PrintWriter out = out();
       out.printf(
           Locale.ROOT,
           "ready: S3 at %s, objects %s, latency %s; any credentials do%n",
@@ -115,18 +95,12 @@ public final class S3Commands implements Runnable {
           Locale.ROOT,
           "try: AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any aws --endpoint-url %s s3 ls%n",
           endpoint.uri());
-      out.flush();
       ended.await();
       return 0;
     }
 
     private S3Endpoint start() {
-      Faults parsed;
-      try {
-        parsed = Faults.parse(faults);
-      } catch (IllegalArgumentException e) {
-        throw CommandFailure.wrongUse("--faults: " + e.getMessage());
-      }
+      Faults parsed = Arguments.parse("--faults: ", () -> Faults.parse(faults));
       try {
         return S3Endpoint.start(
             new S3Endpoint.Options(port, folder, new TreeSet<>(), latency, parsed));
@@ -136,10 +110,8 @@ public final class S3Commands implements Runnable {
     }
   }
 
-  /** {@code quorate s3 probe}. */
   @Command(
       name = "probe",
-      mixinStandardHelpOptions = true,
       description = "Finds out whether a bucket keeps what consensus rests on.",
       footer = {
         "",
@@ -149,9 +121,7 @@ public final class S3Commands implements Runnable {
             + " profile, a role.",
         "Ends with 0 if the bucket is fit, with 1 if it is not or cannot be reached."
       })
-  static final class Probe implements Callable<Integer> {
-    @Spec private CommandSpec spec;
-
+  static final class Probe extends Subcommand {
     @Option(
         names = "--endpoint",
         paramLabel = "<url>",
@@ -198,19 +168,29 @@ public final class S3Commands implements Runnable {
                 store,
                 prefix,
                 quick ? ProbeOptions.QUICK : ProbeOptions.THOROUGH,
-                new ProbeProgress(spec.commandLine().getErr()));
+                this::printProgress);
       } catch (IllegalArgumentException e) {
         throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
       }
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       Optional<String> refusal = report.refusal(access.place());
       if (json) {
         out.println(json(report, refusal));
       } else {
         print(report, access, refusal, out);
       }
-      out.flush();
       return report.fit() ? 0 : 1;
+    }
+
+    /** Prints the requirement that is being probed, because the races take a while. */
+    private void printProgress(Requirement requirement) {
+      err()
+          .printf(
+              Locale.ROOT,
+              "probing %d of %d: %s%n",
+              requirement.ordinal() + 1,
+              Requirement.values().length,
+              requirement.sentence());
     }
 
     private BucketAccess access() {

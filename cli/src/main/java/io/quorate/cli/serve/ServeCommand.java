@@ -5,9 +5,11 @@ package io.quorate.cli.serve;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Failures;
 import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.grpc.EventLoops;
@@ -21,21 +23,17 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate serve}: one replica as a process, of the key-value store or a user's service. */
 @Command(
     name = "serve",
-    mixinStandardHelpOptions = true,
     description =
         "Runs one replica, of the key-value store unless told otherwise, until SIGTERM or SIGINT.",
     footer = {
@@ -45,13 +43,11 @@ import picocli.CommandLine.Spec;
       "Ends with 0 after SIGTERM, with 1 if the replica stopped itself because of a fault, with 2"
           + " if it cannot start with this configuration, port or data directory."
     })
-public final class ServeCommand implements Callable<Integer> {
+public final class ServeCommand extends Subcommand {
   private static final long FIRST_LOOK_MILLIS = 10;
   private static final long WATCH_MILLIS = 50;
   private static final long LOG_LEVEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--config",
@@ -106,7 +102,7 @@ public final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     QuorateConfig effective = effective();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (printConfig) {
       out.print(effective.effective());
       out.flush();
@@ -148,7 +144,6 @@ public final class ServeCommand implements Callable<Integer> {
               + "; nothing needs "
               + effective.dataDirectory()
               + " any more");
-      out.flush();
       failed.set(true); // the hook has nothing to say
       replica.close();
       return 0;
@@ -166,24 +161,17 @@ public final class ServeCommand implements Callable<Integer> {
   }
 
   private QuorateConfig effective() {
+    NodeId self = Arguments.nodeId("--node", node);
     String address = join;
     if (address == null) {
-      return QuorateConfig.load(config, nodeId(), overrides);
+      return QuorateConfig.load(config, self, overrides);
     }
     try {
       Optional<Endpoint> given =
           address.isEmpty() ? Optional.empty() : Optional.of(Endpoint.parse(address));
-      return QuorateConfig.joining(config, nodeId(), given, overrides);
+      return QuorateConfig.joining(config, self, given, overrides);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.wrongUse("--join: " + e.getMessage());
-    }
-  }
-
-  private NodeId nodeId() {
-    try {
-      return NodeId.of(node);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse("--node: " + e.getMessage());
     }
   }
 
@@ -209,12 +197,9 @@ public final class ServeCommand implements Callable<Integer> {
       if (!ready && readiness.isReady(report)) {
         ready = true;
         out.println(readyLine(replica, report));
-        out.flush();
       } else if (!ready && !complained && System.nanoTime() - started > PATIENCE_NANOS) {
         complained = true;
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(waiting(status, replica));
-        err.flush();
+        err().println(waiting(status, replica));
       }
     } while (!ending.await(ready ? WATCH_MILLIS : FIRST_LOOK_MILLIS, TimeUnit.MILLISECONDS));
     return null;
@@ -276,16 +261,12 @@ public final class ServeCommand implements Callable<Integer> {
         replica.close();
       }
     } catch (RuntimeException e) {
-      PrintWriter err = spec.commandLine().getErr();
-      err.println("quorate: " + self + ": " + Failures.sentence(e));
-      err.flush();
+      err().println("quorate: " + self + ": " + Failures.sentence(e));
       DroppingStream.drain();
       Runtime.getRuntime().halt(1);
     }
     if (!failed.get()) {
-      PrintWriter out = spec.commandLine().getOut();
-      out.println(self + " has stopped");
-      out.flush();
+      out().println(self + " has stopped");
       DroppingStream.drain();
       Runtime.getRuntime().halt(0);
     }

@@ -8,9 +8,7 @@ import io.quorate.cli.support.CommandFailure;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -103,8 +101,7 @@ final class StateMachineLoader {
           }
         }
       }
-    } catch (MalformedURLException e) {
-      throw new UncheckedIOException(e);
+
     } catch (IOException e) {
       throw CommandFailure.wrongUse("--jars: " + place + " cannot be read: " + e.getMessage());
     }

@@ -5,9 +5,10 @@ package io.quorate.cli.sim;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import com.sun.net.httpserver.SimpleFileServer.OutputLevel;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Subcommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,30 +17,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate lab}: serves the page on which the protocols run, and opens it. */
 @Command(
     name = "lab",
-    mixinStandardHelpOptions = true,
     description = "Shows the protocols at work in a browser: predict, watch, change the story.",
     footer = {
       "",
       "Serves the page on the loopback interface until SIGTERM or SIGINT. It loads nothing from"
           + " elsewhere: any web server can offer the same folder."
     })
-public final class LabCommand implements Callable<Integer> {
+public final class LabCommand extends Subcommand {
   /** Where the page is below the folder of the command: unpacked, checked, or built in haste. */
   private static final List<String> FOLDERS =
       List.of("lab", "lab/page/target/fast/web", "lab/page/target/web");
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--port",
@@ -53,23 +48,11 @@ public final class LabCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (port < 0 || port > 65_535) {
-      throw CommandFailure.wrongUse("--port must be between 0 and 65535, was " + port);
-    }
+    Arguments.checkPort(port);
     HttpServer server = start(page(Path.of(System.getProperty("quorate.root", "."))), port);
-    CountDownLatch ended = new CountDownLatch(1);
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  server.stop(0);
-                  ended.countDown();
-                },
-                "lab-stop"));
+    CountDownLatch ended = onShutdown(() -> server.stop(0), "lab-stop");
     String address = "http://localhost:" + server.getAddress().getPort() + "/";
-    PrintWriter out = spec.commandLine().getOut();
-    out.println("ready: the lab is at " + address);
-    out.flush();
+    out().println("ready: the lab is at " + address);
     if (!noOpen) {
       show(address);
     }

@@ -2,7 +2,7 @@
 
 package io.quorate.cli.sim;
 
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.Arguments;
 import io.quorate.sim.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,11 +39,7 @@ final class RulesLeftOut extends ClassLoader {
       out.flush();
       return 0;
     }
-    try {
-      Rule.named(rule);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse("--without: " + e.getMessage());
-    }
+    Rule unused = Arguments.parse("--without: ", () -> Rule.named(rule));
     CommandLine root = command.root().commandLine();
     return execute(root, root.getParseResult().originalArgs().toArray(new String[0]));
   }

@@ -23,13 +23,9 @@ record SeedRange(long first, long last) {
           return new SeedRange(first, last);
         }
       } catch (NumberFormatException e) {
-        throw wrong(value);
+        // Reported below, like a descending range.
       }
-      throw wrong(value);
-    }
-
-    private static TypeConversionException wrong(String value) {
-      return new TypeConversionException(
+      throw new TypeConversionException(
           "\"" + value + "\" must be a seed such as 7, or a range such as 1..1000");
     }
   }

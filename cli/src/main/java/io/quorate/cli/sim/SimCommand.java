@@ -3,10 +3,11 @@
 package io.quorate.cli.sim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.TimeConverter;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.node.config.TextFiles;
 import io.quorate.sim.AnnotatedTrace;
 import io.quorate.sim.Minimiser;
@@ -35,7 +36,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,15 +44,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate sim}: whole groups in a simulated world, one world a seed. */
 @Command(
     name = "sim",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs groups of replicas in a simulated world with faults and checks every history.",
@@ -67,15 +64,13 @@ import picocli.CommandLine.Spec;
       "A scenario holds seed, time, base, network, nodes, quorum, clients, errands, advanced,"
           + " each on a line, and one fault a line, such as: at 2s crash leader for 500ms"
     })
-public final class SimCommand implements Callable<Integer> {
+public final class SimCommand extends Subcommand {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
   private static final String ALL = "all";
   private static final int JOBS_MAX = 1024;
   private static final int SMALLER_RUNS_MAX = 10_000;
 
   private final Map<String, SimBackend> backends;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--backend",
@@ -96,7 +91,6 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--time",
       paramLabel = "<time>",
-      converter = TimeConverter.class,
       description = "Virtual time under faults; default 60s.")
   private @Nullable Duration givenTime;
 
@@ -187,7 +181,7 @@ public final class SimCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (without != null && !RulesLeftOut.isHere()) {
-      return RulesLeftOut.run(without, spec);
+      return RulesLeftOut.run(without, spec());
     }
     checkOptions();
     leaveOut();
@@ -200,7 +194,7 @@ public final class SimCommand implements Callable<Integer> {
     simulations.forEach(each -> task(each, script, seeds.first()));
     boolean held = runAll(simulations, script, seeds);
     if (without != null && held && !json) {
-      say(RulesLeftOut.nothingBroke(Rule.named(without)));
+      out().println(RulesLeftOut.nothingBroke(Rule.named(without)));
     }
     return held ? 0 : 1;
   }
@@ -236,7 +230,7 @@ public final class SimCommand implements Callable<Integer> {
       return;
     }
     Rule rule = Rule.named(without);
-    ParseResult given = spec.commandLine().getParseResult();
+    ParseResult given = spec().commandLine().getParseResult();
     if (!given.hasMatchedOption("--backend")) {
       backend = rule.protocols().get(0);
     } else if (!backend.equalsIgnoreCase(ALL)
@@ -289,11 +283,7 @@ public final class SimCommand implements Callable<Integer> {
               .seed(seed)
               .time(Objects.requireNonNullElse(givenTime, DEFAULT_TIME))
               .faults(Objects.requireNonNullElse(givenFaults, "swarm"));
-      try {
-        return new Task(one, one.plan());
-      } catch (IllegalArgumentException e) {
-        throw CommandFailure.wrongUse("--faults: " + e.getMessage());
-      }
+      return Arguments.parse("--faults: ", () -> new Task(one, one.plan()));
     }
     OptionalLong ownSeed = givenSeeds == null ? OptionalLong.empty() : OptionalLong.of(seed);
     OptionalLong ownTime =
@@ -317,7 +307,7 @@ public final class SimCommand implements Callable<Integer> {
     return "./quorate sim --backend "
         + simulation.backend()
         + " --scenario "
-        + (name.matches("[\\w./:+,@=-]+") ? name : "'" + name.replace("'", "'\\''") + "'")
+        + Formats.shellWord(name)
         + (audit ? " --audit" : "")
         + Rule.option();
   }
@@ -372,18 +362,19 @@ public final class SimCommand implements Callable<Integer> {
       pool.shutdownNow();
     }
     if (capture && captured.size() == simulations.size()) {
-      write(Objects.requireNonNull(file), captured(simulations, captured));
+      Files.writeString(Objects.requireNonNull(file), captured(simulations, captured));
     }
     if (!json && worlds > 1) {
       String time = Times.text(task(simulations.get(0), script, seeds.first()).plan().timeNanos());
-      say(
-          String.format(
-              Locale.ROOT,
-              "%s worlds of %s held, %s failed, in %.1f s",
-              Formats.count(passed),
-              time.replaceAll("([0-9])([a-z])", "$1 $2"),
-              Formats.count(failed),
-              (System.nanoTime() - started) / 1e9));
+      out()
+          .println(
+              String.format(
+                  Locale.ROOT,
+                  "%s worlds of %s held, %s failed, in %.1f s",
+                  Formats.count(passed),
+                  time.replaceAll("([0-9])([a-z])", "$1 $2"),
+                  Formats.count(failed),
+                  (System.nanoTime() - started) / 1e9));
     }
     return failed == 0;
   }
@@ -398,17 +389,17 @@ public final class SimCommand implements Callable<Integer> {
     if (first && !minimise.isZero()) {
       smaller = makeSmaller(task, result);
     } else if (first && file != null) {
-      write(file, lines(task.simulation().capture().run(task.plan())));
+      Files.writeString(file, lines(task.simulation().capture().run(task.plan())));
     }
     if (json) {
       print(task, result, smaller);
     } else if (smaller != null) {
-      say("  smaller: " + smaller.difference() + " (" + smaller.runs() + " runs)");
-      say("  " + smaller.reproduce());
-      say("  its annotated trace is in " + smaller.file());
+      out().println("  smaller: " + smaller.difference() + " (" + smaller.runs() + " runs)");
+      out().println("  " + smaller.reproduce());
+      out().println("  its annotated trace is in " + smaller.file());
     }
     if (without != null && first && !json) {
-      say(RulesLeftOut.whatBroke(Rule.named(without), String.valueOf(result.failure())));
+      out().println(RulesLeftOut.whatBroke(Rule.named(without), String.valueOf(result.failure())));
     }
   }
 
@@ -423,15 +414,14 @@ public final class SimCommand implements Callable<Integer> {
     Minimiser minimiser = new Minimiser(task.simulation(), SMALLER_RUNS_MAX, minimise);
     SimResult smaller = minimiser.minimise(failed);
     try {
-      write(file, AnnotatedTrace.of(failed, smaller, replay(task.simulation(), file)));
+      Files.writeString(file, AnnotatedTrace.of(failed, smaller, replay(task.simulation(), file)));
     } catch (IOException e) {
-      PrintWriter err = spec.commandLine().getErr();
+      PrintWriter err = err();
       err.println(
           "quorate: the smaller run cannot be written to "
               + file
               + ": name another file"
               + " with --trace");
-      err.flush();
       return null;
     }
     String difference = AnnotatedTrace.difference(failed.plan(), smaller.plan());
@@ -441,20 +431,15 @@ public final class SimCommand implements Callable<Integer> {
   private void print(Task task, SimResult result, @Nullable Smaller smaller) {
     String name = task.simulation().backend();
     if (json) {
-      say(json(name, result, smaller).toString());
+      out().println(json(name, result, smaller).toString());
     } else {
       String report = result.report().stripTrailing();
-      say(
-          backend.equalsIgnoreCase(ALL)
-              ? String.format(Locale.ROOT, "%-5s %s", name, report)
-              : report);
+      out()
+          .println(
+              backend.equalsIgnoreCase(ALL)
+                  ? String.format(Locale.ROOT, "%-5s %s", name, report)
+                  : report);
     }
-  }
-
-  private void say(String text) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(text);
-    out.flush();
   }
 
   private static ObjectNode json(String name, SimResult result, @Nullable Smaller smaller) {
@@ -506,15 +491,11 @@ public final class SimCommand implements Callable<Integer> {
     return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
   }
 
-  private static void write(Path file, String text) throws IOException {
-    Files.writeString(file, text);
-  }
-
   /** Reads a time, or {@code none} as 0. */
   static final class TimeBox implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {
-      return value.equals("none") ? Duration.ZERO : new TimeConverter().convert(value);
+      return value.equals("none") ? Duration.ZERO : Arguments.duration(value);
     }
   }
 }

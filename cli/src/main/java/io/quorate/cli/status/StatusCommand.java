@@ -9,8 +9,8 @@ import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
-import io.quorate.cli.support.TimeConverter;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
@@ -27,18 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate status}: the replicas of a group, as each sees itself. */
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description = "Shows all replicas of a group, those that cannot be reached included.",
     footer = {
       "",
@@ -50,11 +46,10 @@ import picocli.CommandLine.Spec;
           + " bill in an hour of the same load.",
       "Ends with 1 if no replica that can be reached leads."
     })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends Subcommand {
   /** How many places in the group people are shown; programs get all. */
   private static final int ROLES_SHOWN = 3;
 
-  @Spec private CommandSpec spec;
   @Mixin private GroupOptions group;
 
   @Option(names = "--json", description = "One JSON object instead of a table.")
@@ -64,7 +59,6 @@ public final class StatusCommand implements Callable<Integer> {
       names = "--over",
       paramLabel = "<time>",
       defaultValue = "1s",
-      converter = TimeConverter.class,
       description =
           "How long to watch the load of an object store, if the group has one; 0s: since the start"
               + " of each replica; default ${DEFAULT-VALUE}.")
@@ -85,10 +79,9 @@ public final class StatusCommand implements Callable<Integer> {
         loads.putAll(loads(earlier, answers));
       }
       @Nullable ReplicaReport leader = ReplicaResponse.leader(answers);
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       if (json) {
         out.println(json(answers, client.members(), leader, loads));
-        out.flush();
       } else {
         table(answers, client.members(), leader).print(out);
         printDetails(answers, loads, out);
@@ -137,7 +130,6 @@ public final class StatusCommand implements Callable<Integer> {
         out.println(node + "  " + String.join("; ", words));
       }
     });
-    out.flush();
   }
 
   /** The last places in the group, the newest first. */

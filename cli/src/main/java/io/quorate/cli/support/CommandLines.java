@@ -2,8 +2,10 @@
 
 package io.quorate.cli.support;
 
+import io.quorate.node.config.DataSize;
 import io.quorate.node.config.UserPath;
 import java.nio.file.Path;
+import java.time.Duration;
 import picocli.CommandLine;
 
 /** Configures picocli in the same way for all commands. */
@@ -14,6 +16,8 @@ public final class CommandLines {
   public static CommandLine create(Object command) {
     return new CommandLine(command)
         .registerConverter(Path.class, UserPath::of)
+        .registerConverter(Duration.class, Arguments::duration)
+        .registerConverter(DataSize.class, Arguments::size)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionExceptionHandler(new Failures())
         .setParameterExceptionHandler(Failures::wrongUse);

@@ -33,7 +33,6 @@ public final class Failures implements IExecutionExceptionHandler {
     if (System.getenv("QUORATE_TRACE") != null) {
       cause.printStackTrace(err);
     }
-    err.flush();
     return code;
   }
 
@@ -89,7 +88,6 @@ public final class Failures implements IExecutionExceptionHandler {
     err.println("quorate: " + (sentence.startsWith("Error: ") ? sentence.substring(7) : sentence));
     UnmatchedArgumentException.printSuggestions(failure, err);
     err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
-    err.flush();
     return WRONG_USE;
   }
 }

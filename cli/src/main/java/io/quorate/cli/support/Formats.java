@@ -62,4 +62,9 @@ public final class Formats {
   public static String count(long count) {
     return String.format(Locale.ROOT, "%,d", count);
   }
+
+  /** Quotes a command-line argument for a POSIX shell, if it needs quotes. */
+  public static String shellWord(String text) {
+    return text.matches("[\\w./:=,@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
 }

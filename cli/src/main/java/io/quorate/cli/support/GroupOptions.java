@@ -30,6 +30,7 @@ public final class GroupOptions {
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final int OUTSTANDING_MAX = 1024;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -41,7 +42,6 @@ public final class GroupOptions {
       names = "--timeout",
       paramLabel = "<time>",
       defaultValue = "10s",
-      converter = TimeConverter.class,
       description = "How long to wait and retry; default ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(10);
 
@@ -72,11 +72,6 @@ public final class GroupOptions {
 
   /** Connects; the caller closes the client. */
   public QuorateClient connect() {
-    return connect(1024);
-  }
-
-  /** As {@link #connect()}, with as many unanswered commands in a session. */
-  public QuorateClient connect(int outstandingMax) {
     // The option accepts zero, but ClientSettings does not.
     Duration limit = timeout.isZero() ? Duration.ofNanos(1) : timeout;
     Duration attempt = limit.compareTo(ATTEMPT) < 0 ? limit : ATTEMPT;
@@ -84,7 +79,7 @@ public final class GroupOptions {
         ClientSettings.DEFAULT
             .withTimeout(limit)
             .withAttemptTimeout(attempt)
-            .withWindow(outstandingMax);
+            .withWindow(OUTSTANDING_MAX);
     Where given = where;
     if (given == null) {
       throw new IllegalStateException("picocli demands one of --config and --connect");
@@ -100,7 +95,6 @@ public final class GroupOptions {
       }
       PrintWriter err = spec.commandLine().getErr();
       client.notices().forEach(notice -> err.println("quorate: " + notice));
-      err.flush();
       return client;
     }
     List<Endpoint> endpoints = new ArrayList<>();

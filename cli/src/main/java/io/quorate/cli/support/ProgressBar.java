@@ -13,15 +13,15 @@ public final class ProgressBar {
   private static final long LOG_NANOS = 5_000_000_000L;
 
   private final PrintWriter err;
-  private final boolean terminal;
+  private final boolean terminal = Terminal.shows();
   private final long total;
   private final long first;
   private final LongFunction<String> words;
   private final long started = System.nanoTime();
   private long shown = started;
 
-  public ProgressBar(PrintWriter err, boolean terminal, long total, long first) {
-    this(err, terminal, total, first, Formats::count);
+  public ProgressBar(PrintWriter err, long total, long first) {
+    this(err, total, first, Formats::count);
   }
 
   /**
@@ -29,11 +29,9 @@ public final class ProgressBar {
    *
    * @param words how amounts are written
    */
-  public ProgressBar(
-      PrintWriter err, boolean terminal, long total, long first, LongFunction<String> words) {
+  public ProgressBar(PrintWriter err, long total, long first, LongFunction<String> words) {
     this.words = words;
     this.err = err;
-    this.terminal = terminal;
     this.total = total;
     this.first = first;
   }
@@ -52,7 +50,6 @@ public final class ProgressBar {
     if (terminal) {
       show(done, System.nanoTime());
       err.println();
-      err.flush();
     }
   }
 

@@ -36,6 +36,5 @@ public final class Table {
       }
       out.println(line.toString().stripTrailing());
     }
-    out.flush();
   }
 }

@@ -1,0 +1,43 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * A command with {@code --help} and {@code --version}, whose {@link #call} returns the exit status.
+ * The writers are flushed by {@code println} and {@code printf}, but not by {@code print}.
+ */
+@Command(mixinStandardHelpOptions = true)
+public abstract class Subcommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  protected final CommandSpec spec() {
+    return spec;
+  }
+
+  protected final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  protected final PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  /** Runs an action on SIGTERM or SIGINT, and returns a latch that opens after it. */
+  protected static CountDownLatch onShutdown(Runnable action, String threadName) {
+    CountDownLatch done = new CountDownLatch(1);
+    Runnable hook =
+        () -> {
+          action.run();
+          done.countDown();
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook, threadName));
+    return done;
+  }
+}
