@@ -86,7 +86,7 @@ public final class Comparison {
       long epochBefore = group.epoch();
       workload.measure(true);
       SortedMap<String, Long> before = group.counters();
-      Costs.Meter meter = new Costs.Meter(group::used, group.isHere(), group.files());
+      Costs.Meter meter = new Costs.Meter(group::cpuNanos, group.isHere(), group.files());
       long begun = System.nanoTime();
       Duration half = options.duration().dividedBy(2);
       Duration rest = options.duration().minus(half);
@@ -115,13 +115,8 @@ public final class Comparison {
       HistoryVerdict verdict = HistoryCheck.check(options, workload, group);
       return new Measured(
           contender,
-          group.durability(),
-          measuredNanos,
-          workload.measured(),
-          workload.latencies(),
-          workload.indeterminate(),
-          workload.refused(),
-          workload.longestGapNanos(),
+          group.describe(),
+          workload.statistics(measuredNanos, timeline),
           fault,
           counts,
           leaderChanges,
@@ -129,10 +124,7 @@ public final class Comparison {
           putsPerBatch,
           options.store().prices(),
           verdict,
-          group.settings(),
-          group.everySetting(),
-          costs,
-          timeline);
+          costs);
     }
   }
 

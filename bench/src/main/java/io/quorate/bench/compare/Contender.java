@@ -2,8 +2,6 @@
 
 package io.quorate.bench.compare;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,22 +19,8 @@ public interface Contender {
     return 0;
   }
 
-  /** What an acknowledged command has survived, for people. */
-  String durability(GroupSetup setup);
-
-  /**
-   * What a reader must know of its settings to judge the figures: versions, timeouts, and what
-   * differs from its defaults; empty if nothing.
-   */
-  String settings(GroupSetup setup);
-
-  /**
-   * Every setting in force, defaults included, by full key; not what is made anew for each run,
-   * such as addresses and folders. Empty for a contender that cannot tell.
-   */
-  default SortedMap<String, String> everySetting(GroupSetup setup) {
-    return new TreeMap<>();
-  }
+  /** Describes its configuration for the report. */
+  Description describe(GroupSetup setup);
 
   /**
    * Starts a replica in this process.

@@ -4,7 +4,6 @@ package io.quorate.bench.compare;
 
 import java.nio.file.Path;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** A group of replicas under test, with its real parts. */
 interface ContenderGroup extends AutoCloseable {
@@ -12,18 +11,8 @@ interface ContenderGroup extends AutoCloseable {
   /** Its client, over the network. */
   Target target();
 
-  /** What an acknowledged command has survived, for people. */
-  String durability();
-
-  /** What a reader must know of its settings, for people; empty if nothing. */
-  default String settings() {
-    return "";
-  }
-
-  /** Every setting in force, by full key; empty for a contender that cannot tell. */
-  default SortedMap<String, String> everySetting() {
-    return new TreeMap<>();
-  }
+  /** Describes its configuration for the report. */
+  Description describe();
 
   /** Waits until a leader serves; says who. */
   String awaitLeader();
@@ -47,9 +36,9 @@ interface ContenderGroup extends AutoCloseable {
   /** Waits until all replicas that run have applied the same, and compares their state. */
   boolean statesAgree();
 
-  /** What replicas outside of this process have used, those included that are gone. */
-  default Usage used() {
-    return Usage.NONE;
+  /** Returns the CPU time of the replicas in other processes, including killed ones. */
+  default long cpuNanos() {
+    return 0;
   }
 
   /** Folder with the files of the replicas. */

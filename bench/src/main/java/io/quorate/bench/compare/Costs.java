@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
 /**
  * What the machine counted over the measured time.
@@ -36,13 +36,21 @@ public record Costs(
     OptionalLong loopbackBytes,
     OptionalLong allocatedBytes) {
 
+  /** Returns the CPU time that this process has used, or 0 if the JVM does not report it. */
+  public static long processCpuNanos() {
+    return ManagementFactory.getOperatingSystemMXBean()
+            instanceof com.sun.management.OperatingSystemMXBean system
+        ? system.getProcessCpuTime()
+        : 0;
+  }
+
   /** Counts from its making. Confined. */
   static final class Meter {
     private static final long NANOS_PER_TICK = 10_000_000;
 
-    private final Supplier<Usage> replicas;
+    private final LongSupplier replicas;
     private final boolean replicasAreHere;
-    private final Usage usedBefore;
+    private final long cpuNanosBefore;
     private final Device device;
     private final Device.Counts deviceBefore;
     private final Loopback loopbackBefore;
@@ -53,24 +61,23 @@ public record Costs(
     /**
      * Begins to count.
      *
-     * @param replicas what the processes of the replicas have used, those included that are gone
+     * @param replicas CPU time of the replicas' processes, including those that have exited
      * @param replicasAreHere whether they run in this process
      * @param files folder on the disk that they write to
      */
-    Meter(Supplier<Usage> replicas, boolean replicasAreHere, Path files) {
+    Meter(LongSupplier replicas, boolean replicasAreHere, Path files) {
       this.replicas = replicas;
       this.replicasAreHere = replicasAreHere;
       device = Device.below(files);
       deviceBefore = device.counts();
       loopbackBefore = Loopback.now();
-      usedBefore = used();
+      cpuNanosBefore = cpuNanos();
       busyBefore = busyNanos();
       allocatedBefore = allocated();
     }
 
     Costs read() {
-      Usage now = used();
-      long cpu = now.cpuNanos() - usedBefore.cpuNanos();
+      long cpu = cpuNanos() - cpuNanosBefore;
       long busy = busyNanos();
       double capacity =
           (double) (System.nanoTime() - begunNanos) * Runtime.getRuntime().availableProcessors();
@@ -102,8 +109,8 @@ public record Costs(
           : OptionalLong.empty();
     }
 
-    private Usage used() {
-      return Usage.here().plus(replicas.get());
+    private long cpuNanos() {
+      return processCpuNanos() + replicas.getAsLong();
     }
 
     private static long allocated() {

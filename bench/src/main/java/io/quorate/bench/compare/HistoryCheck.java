@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a run counts: all calls on a sample of the keys must be linearizable, and the
@@ -39,23 +38,19 @@ final class HistoryCheck {
   }
 
   static HistoryVerdict check(CompareOptions options, Workload workload, ContenderGroup group) {
-    List<String> problems = new ArrayList<>();
     byte[] diary =
         group
             .target()
             .readLinearizable(CounterMachine.diary())
             .orTimeout(60, TimeUnit.SECONDS)
             .join();
-    return verdict(options, workload.clients(), diary, group.statesAgree(), problems);
+    return verdict(options, workload.clients(), diary, group.statesAgree());
   }
 
   /** The verdict on calls and a final state, however they came about. */
   static HistoryVerdict verdict(
-      CompareOptions options,
-      List<Workload.Client> clients,
-      byte[] diary,
-      boolean statesAgree,
-      List<String> problems) {
+      CompareOptions options, List<Workload.Client> clients, byte[] diary, boolean statesAgree) {
+    List<String> problems = new ArrayList<>();
     long lost = 0;
     long duplicates = 0;
     int keys = options.keys();
@@ -112,8 +107,9 @@ final class HistoryCheck {
     instants.sort(Comparator.comparingLong(Instant::nanos).thenComparing(Instant::end));
     History history = new History();
     int[][] ids = new int[clients.size()][];
+    clients.forEach(client -> ids[client.id()] = new int[client.calls().size()]);
     for (Instant instant : instants) {
-      int[] own = idsOf(ids, instant);
+      int[] own = ids[instant.client];
       if (!instant.end) {
         own[instant.call] =
             history.call(instant.client, call(instant.calls, instant.call), instant.nanos);
@@ -122,15 +118,6 @@ final class HistoryCheck {
       }
     }
     return history;
-  }
-
-  private static int[] idsOf(int[] @Nullable [] ids, Instant instant) {
-    int[] own = ids[instant.client];
-    if (own == null) {
-      own = new int[instant.calls.size()];
-      ids[instant.client] = own;
-    }
-    return own;
   }
 
   private static void end(History history, int id, Instant instant) {

@@ -156,13 +156,8 @@ final class PeerLoader extends URLClassLoader {
     }
 
     @Override
-    public String durability(GroupSetup setup) {
-      return peer.durability(setup);
-    }
-
-    @Override
-    public String settings(GroupSetup setup) {
-      return peer.settings(setup);
+    public Description describe(GroupSetup setup) {
+      return peer.describe(setup);
     }
 
     @Override

@@ -56,7 +56,7 @@ final class ProcessReplica implements Replica {
   private volatile boolean paused;
   private volatile boolean stalled;
   private volatile Status last = new Status(false, 0, 0, new TreeMap<>());
-  private volatile Usage used = Usage.NONE;
+  private volatile long cpuNanos;
 
   private ProcessReplica(String name, Path log, Process process) {
     this.name = name;
@@ -217,7 +217,7 @@ final class ProcessReplica implements Replica {
   @Override
   public CompletableFuture<Void> abort() {
     endWanted = true;
-    used();
+    cpuNanos();
     process.destroyForcibly();
     return ended;
   }
@@ -268,10 +268,10 @@ final class ProcessReplica implements Replica {
   }
 
   @Override
-  public Usage used() {
+  public long cpuNanos() {
     if (process.isAlive()) {
-      used = Usage.of(process.toHandle(), used);
+      process.info().totalCpuDuration().ifPresent(used -> cpuNanos = used.toNanos());
     }
-    return used;
+    return cpuNanos;
   }
 }

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Our own backends, configured and reached as users do it. */
@@ -74,7 +75,15 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public String durability(GroupSetup setup) {
+  public Description describe(GroupSetup setup) {
+    String settings =
+        setup.settings().entrySet().stream()
+            .map(Object::toString)
+            .collect(Collectors.joining(", "));
+    return new Description(durability(setup), settings, everySetting(setup));
+  }
+
+  private static String durability(GroupSetup setup) {
     GroupSetup.Store store = setup.store();
     if (store == null) {
       return setup.durability();
@@ -82,17 +91,7 @@ final class QuorateContender implements Contender {
     return store.embedded() ? "fsync of the embedded store" : "the object store's";
   }
 
-  @Override
-  public String settings(GroupSetup setup) {
-    return String.join(
-        ", ",
-        setup.settings().entrySet().stream()
-            .map(each -> each.getKey() + "=" + each.getValue())
-            .toList());
-  }
-
-  @Override
-  public SortedMap<String, String> everySetting(GroupSetup setup) {
+  private SortedMap<String, String> everySetting(GroupSetup setup) {
     SortedMap<String, String> all = new TreeMap<>();
     String text = config(setup, 1, setup.ports()).effective();
     for (Map.Entry<String, ConfigValue> each : ConfigFactory.parseString(text).entrySet()) {

@@ -56,9 +56,9 @@ public interface Replica {
    */
   default void check() {}
 
-  /** What its own process has used; nothing if it runs in this one. */
-  default Usage used() {
-    return Usage.NONE;
+  /** Returns the CPU time of its process, or 0 if it runs in this one. */
+  default long cpuNanos() {
+    return 0;
   }
 
   /**

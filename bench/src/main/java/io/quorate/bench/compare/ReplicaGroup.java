@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.TempDirectories;
 import io.quorate.s3.endpoint.Faults;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
@@ -11,18 +12,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +45,7 @@ final class ReplicaGroup implements ContenderGroup {
   private final Waiting waiting;
 
   /** Those that run, by member, from 1. */
-  private final SortedMap<Integer, Replica> replicas =
-      Collections.synchronizedSortedMap(new TreeMap<>());
+  private final SortedMap<Integer, Replica> replicas = new ConcurrentSkipListMap<>();
 
   private final Target target;
 
@@ -54,7 +53,7 @@ final class ReplicaGroup implements ContenderGroup {
   private final List<CompletableFuture<Void>> ends = new CopyOnWriteArrayList<>();
 
   /** Of those that were aborted. */
-  private Usage usedByTheDead = Usage.NONE;
+  private long killedCpuNanos;
 
   private final SortedMap<String, Long> countedByTheDead = new TreeMap<>();
   private int struck;
@@ -190,18 +189,8 @@ final class ReplicaGroup implements ContenderGroup {
   }
 
   @Override
-  public String durability() {
-    return contender.durability(setup);
-  }
-
-  @Override
-  public String settings() {
-    return contender.settings(setup);
-  }
-
-  @Override
-  public SortedMap<String, String> everySetting() {
-    return contender.everySetting(setup);
+  public Description describe() {
+    return contender.describe(setup);
   }
 
   @Override
@@ -215,19 +204,13 @@ final class ReplicaGroup implements ContenderGroup {
   }
 
   @Override
-  public synchronized Usage used() {
-    Usage sum = usedByTheDead;
-    for (Map.Entry<Integer, Replica> each : running()) {
-      sum = sum.plus(each.getValue().used());
-    }
-    return sum;
+  public synchronized long cpuNanos() {
+    return killedCpuNanos + replicas.values().stream().mapToLong(Replica::cpuNanos).sum();
   }
 
   @Override
   public void check() {
-    for (Map.Entry<Integer, Replica> each : running()) {
-      each.getValue().check();
-    }
+    replicas.values().forEach(Replica::check);
   }
 
   @Override
@@ -253,18 +236,12 @@ final class ReplicaGroup implements ContenderGroup {
 
   /** The member that leads by its own account; 0 if none does. */
   private int leader() {
-    for (Map.Entry<Integer, Replica> each : running()) {
+    for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
       if (each.getValue().status().leads()) {
         return each.getKey();
       }
     }
     return 0;
-  }
-
-  private List<Map.Entry<Integer, Replica>> running() {
-    synchronized (replicas) {
-      return new ArrayList<>(replicas.entrySet());
-    }
   }
 
   @Override
@@ -299,7 +276,7 @@ final class ReplicaGroup implements ContenderGroup {
 
   private synchronized String kill(Replica replica) {
     countedByTheDead.putAll(replica.status().counters());
-    usedByTheDead = usedByTheDead.plus(replica.used());
+    killedCpuNanos += replica.cpuNanos();
     ends.add(replica.abort());
     replicas.remove(struck);
     return (isHere() ? "killed the leader n" : "SIGKILL to the leader n") + struck;
@@ -322,23 +299,20 @@ final class ReplicaGroup implements ContenderGroup {
   @Override
   public SortedMap<String, Long> counters() {
     SortedMap<String, Long> sums = new TreeMap<>(countedByTheDead);
-    for (Map.Entry<Integer, Replica> each : running()) {
-      each.getValue()
-          .status()
-          .counters()
-          .forEach((name, count) -> sums.merge(name, count, Long::sum));
+    for (Replica each : replicas.values()) {
+      each.status().counters().forEach((name, count) -> sums.merge(name, count, Long::sum));
     }
     return sums;
   }
 
   @Override
   public long epoch() {
-    return running().stream().mapToLong(each -> each.getValue().status().epoch()).max().orElse(0);
+    return replicas.values().stream().mapToLong(each -> each.status().epoch()).max().orElse(0);
   }
 
   @Override
   public boolean statesAgree() {
-    for (Map.Entry<Integer, Replica> each : running()) {
+    for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
       // What every replica has applied includes what the leader has applied now.
       waiting.untilApplied(
           "n" + each.getKey(),
@@ -347,7 +321,7 @@ final class ReplicaGroup implements ContenderGroup {
           PATIENCE_NANOS);
     }
     byte[] first = null;
-    for (Map.Entry<Integer, Replica> each : running()) {
+    for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
       byte[] state = each.getValue().diary();
       if (first != null && !Arrays.equals(first, state)) {
         return false;
@@ -358,14 +332,12 @@ final class ReplicaGroup implements ContenderGroup {
   }
 
   private long highestApplied() {
-    return running().stream().mapToLong(each -> each.getValue().status().applied()).max().orElse(0);
+    return replicas.values().stream().mapToLong(each -> each.status().applied()).max().orElse(0);
   }
 
   private void stopReplicas() {
-    for (Map.Entry<Integer, Replica> each : running()) {
-      ends.add(each.getValue().abort());
-      replicas.remove(each.getKey());
-    }
+    replicas.values().forEach(replica -> ends.add(replica.abort()));
+    replicas.clear();
     CompletableFuture<Void> all = CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
     try {
       all.get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
@@ -386,12 +358,6 @@ final class ReplicaGroup implements ContenderGroup {
     if (endpoint != null) {
       endpoint.close();
     }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot remove " + directory, e);
-    }
+    TempDirectories.delete(directory);
   }
 }

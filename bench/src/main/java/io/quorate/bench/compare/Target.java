@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public interface Target extends AutoCloseable {
 
   /** Gets ready for the calls of clients 0 to {@code clients - 1}; blocks until it is. */
-  void open(int clients);
+  default void open(int clients) {}
 
   /**
    * Replicates a command once: whoever cannot tell whether it was applied does not send it again.
@@ -23,7 +23,9 @@ public interface Target extends AutoCloseable {
   CompletableFuture<byte[]> write(int client, byte[] command);
 
   /** Asks the state machine, at the consistency that the comparison asks for. */
-  CompletableFuture<byte[]> read(byte[] query);
+  default CompletableFuture<byte[]> read(byte[] query) {
+    return readLinearizable(query);
+  }
 
   /** Asks the state machine for what every acknowledged command has done. */
   CompletableFuture<byte[]> readLinearizable(byte[] query);

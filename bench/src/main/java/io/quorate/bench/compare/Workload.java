@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,25 +115,21 @@ final class Workload {
     return measured.sum();
   }
 
-  long indeterminate() {
-    return indeterminate.sum();
-  }
-
-  long refused() {
-    return refused.sum();
-  }
-
-  long longestGapNanos() {
-    return longestGapNanos.get();
-  }
-
   /** Answers by the time at which they came, up to now. */
   Timeline timeline() {
     return clock.until(System.nanoTime());
   }
 
-  Histogram latencies() {
-    return latencies.copy();
+  /** Returns the results of the measured time. Call it after {@link #stop}. */
+  CallStatistics statistics(long measuredNanos, Timeline timeline) {
+    return new CallStatistics(
+        measuredNanos,
+        measured.sum(),
+        latencies.copy(),
+        indeterminate.sum(),
+        refused.sum(),
+        longestGapNanos.get(),
+        timeline);
   }
 
   List<Client> clients() {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
+import io.quorate.bench.compare.Costs;
 import io.quorate.bench.compare.FreePorts;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateConfig;
@@ -103,12 +104,12 @@ public final class IdleGroups {
     System.gc();
     awaitQuiet(1);
 
-    long cpu = OwnProcess.cpuNanos();
+    long cpu = Costs.processCpuNanos();
     long messages = idle.messagesSent();
     long from = System.nanoTime();
     pause(IDLE_MILLIS);
     double seconds = (System.nanoTime() - from) / 1e9;
-    cpu = OwnProcess.cpuNanos() - cpu;
+    cpu = Costs.processCpuNanos() - cpu;
     messages = idle.messagesSent() - messages;
     System.gc(); // what the heartbeats of the interval left behind
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
@@ -202,9 +203,9 @@ public final class IdleGroups {
     int threads = 0;
     int steadily = 0;
     for (int i = 0; i < QUIET_LOOKS_MAX && steadily < looks; i++) {
-      long cpu = OwnProcess.cpuNanos();
+      long cpu = Costs.processCpuNanos();
       pause(QUIET_MILLIS);
-      cpu = OwnProcess.cpuNanos() - cpu;
+      cpu = Costs.processCpuNanos() - cpu;
       boolean steady = Math.abs(cpu - last) <= Math.max(cpu, last) / 5 || cpu < 20_000_000;
       steadily = steady && threads == OwnProcess.threads() ? steadily + 1 : 0;
       last = cpu;

@@ -4,7 +4,6 @@ package io.quorate.bench.idle;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -35,14 +34,6 @@ final class OwnProcess {
     } catch (IOException e) {
       throw new UncheckedIOException("the system does not tell the open files", e);
     }
-  }
-
-  /** CPU time used since the start. */
-  static long cpuNanos() {
-    return ManagementFactory.getOperatingSystemMXBean()
-            instanceof com.sun.management.OperatingSystemMXBean machine
-        ? machine.getProcessCpuTime()
-        : 0;
   }
 
   private static long kibibytes(String name) {

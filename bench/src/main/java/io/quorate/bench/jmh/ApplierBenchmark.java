@@ -16,18 +16,11 @@ import io.quorate.core.session.OpenSession;
 import io.quorate.core.session.SessionLimits;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does a committed command of 256 bytes cost every replica, from entry to answer, with a state
@@ -38,13 +31,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * not timed, but its digests count as about 5 bytes allocated per command. All figures are per
  * command.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class ApplierBenchmark {
+public class ApplierBenchmark extends ComponentBenchmark {
   private static final int ENTRIES = 16;
   private static final int COMMANDS = 256;
   private static final int OPENED_AT_ONCE = 1024;

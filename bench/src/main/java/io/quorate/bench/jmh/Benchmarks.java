@@ -2,6 +2,7 @@
 
 package io.quorate.bench.jmh;
 
+import io.quorate.bench.TempDirectories;
 import io.quorate.node.config.ConfigurationException;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -8,23 +8,18 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
-import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Trace;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Three cores on one thread. Messages arrive at once and in order, disks are durable at once, an
@@ -122,7 +117,7 @@ final class CoreGroup {
   }
 
   /** What one core decides becomes events of its own or of the others. */
-  private final class Wire implements Effects {
+  private final class Wire extends WritePathEffects {
     private final int self;
     private long committed;
 
@@ -165,14 +160,6 @@ final class CoreGroup {
     public void proposed(Proposal proposal, Entry entry) {}
 
     @Override
-    public void trace(Trace trace) {}
-
-    @Override
-    public void notCommitted(long fromSlot, Refusal why) {
-      throw unexpected("notCommitted: " + why);
-    }
-
-    @Override
     public void object(long requestId, ObjectRequest request, long timeoutNanos) {
       objects.submit(
           request,
@@ -183,51 +170,6 @@ final class CoreGroup {
         forgetOldest();
       }
     }
-
-    @Override
-    public void reject(Proposal proposal, Refusal why) {
-      throw unexpected("reject: " + why);
-    }
-
-    @Override
-    public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {
-      throw unexpected("load");
-    }
-
-    @Override
-    public void answer(long readId, long slot) {
-      throw unexpected("answer");
-    }
-
-    @Override
-    public void rejectRead(long readId, Refusal why) {
-      throw unexpected("rejectRead: " + why);
-    }
-
-    @Override
-    public void readSnapshot(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {
-      throw unexpected("readSnapshot");
-    }
-
-    @Override
-    public void writeSnapshot(SnapshotRef snapshot, long offset, byte[] bytes) {
-      throw unexpected("writeSnapshot");
-    }
-
-    @Override
-    public void install(SnapshotRef snapshot) {
-      throw unexpected("install");
-    }
-
-    @Override
-    public void adminDone(long requestId, @Nullable Refusal why) {
-      throw unexpected("adminDone");
-    }
-
-    @Override
-    public void halt(String reason) {
-      throw unexpected("halt: " + reason);
-    }
   }
 
   /** Or a long measurement would fill the heap. */
@@ -235,9 +177,5 @@ final class CoreGroup {
     if (created.size() > OBJECTS_MAX) {
       objects.submit(new ObjectRequest.Delete(created.remove()), 0, result -> {});
     }
-  }
-
-  private static IllegalStateException unexpected(String what) {
-    return new IllegalStateException("no benchmark asks for this: " + what);
   }
 }

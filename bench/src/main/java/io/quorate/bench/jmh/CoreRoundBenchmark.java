@@ -7,16 +7,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does a protocol cost by itself: one batch through the cores of three replicas, from the
@@ -28,13 +21,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * writes. Paxos: the same with Accept and Accepted. S3: the same seal, one object created (and its
  * MD5, which stores compute), 2 pushes. All figures are per batch.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class CoreRoundBenchmark {
+public class CoreRoundBenchmark extends ComponentBenchmark {
   /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
   @Param("raft")
   public String backend = "raft";

@@ -14,11 +14,6 @@ import java.io.InputStream;
 final class CountingMachine implements StateMachine {
   private long count;
 
-  /** Commands applied so far. */
-  long count() {
-    return count;
-  }
-
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     count++;

@@ -3,6 +3,7 @@
 package io.quorate.bench.jmh;
 
 import io.quorate.api.ReplicatedLog;
+import io.quorate.bench.TempDirectories;
 import io.quorate.bench.compare.FreePorts;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;

@@ -8,16 +8,9 @@ import io.quorate.sim.check.Models;
 import io.quorate.sim.check.Verdict;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * How long does it take to decide that a run of the simulator or of the comparison was
@@ -27,13 +20,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * indexed=false}) the search grows with the number of calls that overlap on one key. Allocated:
  * about 1 KB for each operation. All figures are per history of 10,000 operations.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class HistoryCheckBenchmark {
+public class HistoryCheckBenchmark extends ComponentBenchmark {
   private static final int OPERATIONS = 10_000;
 
   /** Keys, used evenly. */

@@ -16,16 +16,9 @@ import io.quorate.raft.message.RaftMessage.AppendOk;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does a batch cost the loop thread of a Raft leader, and that of a follower?
@@ -35,13 +28,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * hashing at all (entries were checked where they came off the wire); allocated: message, write and
  * acknowledgement, some 500 bytes. All figures are per batch.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class RaftStepBenchmark {
+public class RaftStepBenchmark extends ComponentBenchmark {
   private static final long CHAIN_BYTES_MAX = 32L << 20;
   private static final int CHAIN_ENTRIES_MAX = 4096;
   private static final NodeId LEADER = Backends.MEMBERS.get(0);

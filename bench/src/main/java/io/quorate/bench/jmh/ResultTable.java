@@ -2,11 +2,12 @@
 
 package io.quorate.bench.jmh;
 
+import io.quorate.bench.Columns;
+import io.quorate.bench.TempDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ final class ResultTable {
                     Stream.of(label),
                     backends.stream().map(name -> scores.getOrDefault(name, "failed")))
                 .toList()));
-    List<String> lines = align(rows);
+    List<String> lines = Columns.align(rows);
     lines.add("");
     lines.addAll(notes(backends, shared));
     return lines;
@@ -93,23 +94,6 @@ final class ResultTable {
             LABELS.get(METHODS.indexOf(method(params))),
             callers == 1 ? "1 caller" : callers + " callers",
             result.getPrimaryResult().getScoreUnit());
-  }
-
-  private static List<String> align(List<List<String>> rows) {
-    int[] widths = new int[rows.get(0).size()];
-    for (List<String> row : rows) {
-      Arrays.setAll(widths, column -> Math.max(widths[column], row.get(column).length()));
-    }
-    List<String> lines = new ArrayList<>();
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder(row.get(0));
-      line.repeat(' ', widths[0] - line.length());
-      for (int column = 1; column < widths.length; column++) {
-        line.repeat(' ', 2 + widths[column] - row.get(column).length()).append(row.get(column));
-      }
-      lines.add(line.toString());
-    }
-    return lines;
   }
 
   private static List<String> notes(List<String> backends, List<RunResult> results) {

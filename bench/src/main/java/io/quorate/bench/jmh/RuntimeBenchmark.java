@@ -2,11 +2,11 @@
 
 package io.quorate.bench.jmh;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
+import io.quorate.bench.compare.Costs;
 import io.quorate.core.client.ClientOptions;
-import java.lang.management.ManagementFactory;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -102,7 +102,7 @@ public class RuntimeBenchmark {
       appliedBefore = running.counted("commands_applied");
       batchesBefore = running.counted("batches_proposed");
       messagesBefore = running.counted("messages_sent");
-      cpuMicrosBefore = processCpuMicros();
+      cpuMicrosBefore = Costs.processCpuNanos() / 1000;
     }
 
     /** Tells what was added. */
@@ -112,12 +112,7 @@ public class RuntimeBenchmark {
       applied = running.counted("commands_applied") - appliedBefore;
       batches = running.counted("batches_proposed") - batchesBefore;
       messages = running.counted("messages_sent") - messagesBefore;
-      cpuMicros = processCpuMicros() - cpuMicrosBefore;
-    }
-
-    private static long processCpuMicros() {
-      return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime()
-          / 1000;
+      cpuMicros = Costs.processCpuNanos() / 1000 - cpuMicrosBefore;
     }
   }
 
@@ -152,7 +147,9 @@ public class RuntimeBenchmark {
       throw new IllegalStateException("a command failed", failed);
     }
     CompletableFuture<Receipt> unused =
-        opened().submit(command).whenComplete((receipt, problem) -> ended(problem));
+        Objects.requireNonNull(session)
+            .submit(command)
+            .whenComplete((receipt, problem) -> ended(problem));
   }
 
   private void ended(@Nullable Throwable problem) {
@@ -171,18 +168,6 @@ public class RuntimeBenchmark {
   }
 
   private LocalGroup running() {
-    LocalGroup started = group;
-    if (started == null) {
-      throw new IllegalStateException("the group was not started");
-    }
-    return started;
-  }
-
-  private Session opened() {
-    Session open = session;
-    if (open == null) {
-      throw new IllegalStateException("no session was opened");
-    }
-    return open;
+    return Objects.requireNonNull(group);
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.jmh;
 
+import io.quorate.bench.TempDirectories;
 import io.quorate.bench.guice.BackendPlugins;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -12,16 +12,9 @@ import io.quorate.core.session.SessionTable.Verdict;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does exactly-once cost for each command, and does it stay so when the table no longer fits
@@ -31,13 +24,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * Allocated: nothing; the result is kept by reference. Memory: about 450 bytes for a session whose
  * client waits for each answer.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class SessionTableBenchmark {
+public class SessionTableBenchmark extends ComponentBenchmark {
   /** Open sessions, used in turn, in an order that no cache foresees. */
   @Param({"1", "1000", "100000"})
   public int sessions = 1;

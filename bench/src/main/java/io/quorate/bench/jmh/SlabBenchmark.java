@@ -12,17 +12,10 @@ import io.quorate.core.log.Slab;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What does a command of 256 bytes cost on its way into an entry and out again, and how much of
@@ -34,13 +27,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * one, 15 for who waits; no object. Per entry: 104 bytes of header, the batch, digests of about 800
  * bytes; a slab has room for 1 KiB at least. All figures are per command.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class SlabBenchmark {
+public class SlabBenchmark extends ComponentBenchmark {
   private static final int COMMANDS = 1024;
 
   /** Commands in one entry. */

@@ -55,7 +55,7 @@ record Dollars(
     Measured measured = run.measured();
     Prices prices = measured.prices();
     Hosting hosting = prices.hosting();
-    long answered = measured.answered();
+    long answered = measured.calls().answered();
     if (hosting == null || answered == 0) {
       return Optional.empty();
     }
@@ -84,7 +84,7 @@ record Dollars(
             requests / batches,
             requests / answered,
             linger(run).toNanos() / 1e9,
-            measured.perSecond()));
+            measured.calls().perSecond()));
   }
 
   /** The linger of the S3 backend in this run. */

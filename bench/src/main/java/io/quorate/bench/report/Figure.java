@@ -99,7 +99,7 @@ record Figure(
               "Commands and reads answered in a second, over the measured time, fault included.",
               Noise.OF_A_MEAN,
               true,
-              run -> run.measured().perSecond()),
+              run -> run.measured().calls().perSecond()),
           new Figure(
               "perSecondBeforeFault",
               "commands/s before the fault",
@@ -141,7 +141,7 @@ record Figure(
               "The longest that a call took.",
               Noise.OF_AN_EXTREME,
               false,
-              run -> run.measured().maxMillis()),
+              run -> run.measured().calls().maxMillis()),
           new Figure(
               "gapMillis",
               "longest gap after the fault",
@@ -150,7 +150,10 @@ record Figure(
               "Longest time after the fault without any answer to any client.",
               Noise.OF_A_TAIL,
               true,
-              run -> run.options().fault() == Fault.NONE ? NONE : run.measured().gapNanos() / 1e6),
+              run ->
+                  run.options().fault() == Fault.NONE
+                      ? NONE
+                      : run.measured().calls().gapNanos() / 1e6),
           new Figure(
               "leaderChanges",
               "leader changes",
@@ -271,7 +274,7 @@ record Figure(
               "Calls whose client was told that nobody knows whether they took effect.",
               Noise.OF_AN_EXTREME,
               false,
-              run -> run.measured().indeterminate()),
+              run -> run.measured().calls().indeterminate()),
           new Figure(
               "refused",
               "calls refused, surely not applied",
@@ -280,7 +283,7 @@ record Figure(
               "Calls that were surely not applied.",
               Noise.OF_AN_EXTREME,
               false,
-              run -> run.measured().refused()));
+              run -> run.measured().calls().refused()));
 
   private static Figure latency(
       String key, String title, String meaning, Noise noise, boolean decides, double percentile) {
@@ -292,24 +295,20 @@ record Figure(
         meaning,
         noise,
         decides,
-        run -> run.measured().millisAt(percentile));
+        run -> run.measured().calls().millisAt(percentile));
   }
 
   /** A counter of the replicas; one that nobody counted does not apply. */
   private static Figure counted(
       String key, String title, String meaning, String counter, double divisor) {
-    return new Figure(
+    return counted(
         key,
         title,
-        "",
-        Better.LESS,
         meaning,
-        Noise.OF_A_HABIT,
-        false,
         run ->
             run.measured().counts().containsKey(counter)
-                ? run.measured().perThousand(counter) / divisor
-                : NONE);
+                ? OptionalDouble.of(run.measured().perThousand(counter) / divisor)
+                : OptionalDouble.empty());
   }
 
   /** What the machine counted, where it does. */
@@ -388,14 +387,7 @@ record Figure(
     if (Math.abs(value) >= 999.5) {
       return exact.setScale(0, RoundingMode.HALF_EVEN);
     }
-    BigDecimal rounded = exact.round(new MathContext(DIGITS));
-    return rounded.signum() == 0
-        ? BigDecimal.ZERO
-        : rounded.scale() < 0 ? rounded.setScale(0) : stripped(rounded);
-  }
-
-  private static BigDecimal stripped(BigDecimal value) {
-    BigDecimal stripped = value.stripTrailingZeros();
-    return stripped.scale() < 0 ? stripped.setScale(0) : stripped;
+    BigDecimal rounded = exact.round(new MathContext(DIGITS)).stripTrailingZeros();
+    return rounded.scale() < 0 ? rounded.setScale(0) : rounded;
   }
 }

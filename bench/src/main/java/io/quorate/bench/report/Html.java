@@ -45,7 +45,7 @@ final class Html {
     return open(element, attributes).text(text).close();
   }
 
-  private static String escaped(String text) {
+  static String escaped(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")

@@ -81,7 +81,7 @@ public record Outcome(String json, String page, String table, List<String> probl
       Path file = folder.resolve(run.measured().contender() + "-" + (i + 1) + ".hgrm");
       try (PrintStream out =
           new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {
-        run.measured().latencies().outputPercentileDistribution(out, 1e6);
+        run.measured().calls().latencies().outputPercentileDistribution(out, 1e6);
       }
     }
   }

@@ -54,13 +54,13 @@ final class Page {
       Page page = new Page(Results.parse(results));
       Map<String, String> parts = new LinkedHashMap<>();
       page.words(parts, against);
-      parts.put("style", resource("page.css"));
+      parts.put("style", text("page.css"));
       // A "<" inside of a string is the only thing that could end the element; JSON can say it so.
       parts.put("results", results.replace("<", "\\u003c"));
       parts.put("library", charts());
-      parts.put("script", resource("page.js"));
+      parts.put("script", text("page.js"));
       return PLACE
-          .matcher(resource("page.html"))
+          .matcher(text("page.html"))
           .replaceAll(match -> Matcher.quoteReplacement(parts.getOrDefault(match.group(1), "")));
     } catch (IOException e) {
       throw new UncheckedIOException("the parts of the page cannot be read", e);
@@ -69,9 +69,9 @@ final class Page {
 
   private void words(Map<String, String> parts, @Nullable Against against) throws IOException {
     String names = Words.list(contenders);
-    parts.put("title", escaped("Quorate: " + names + " compared"));
-    parts.put("heading", escaped(names + ", side by side"));
-    parts.put("lead", escaped(lead()));
+    parts.put("title", Html.escaped("Quorate: " + names + " compared"));
+    parts.put("heading", Html.escaped(names + ", side by side"));
+    parts.put("lead", Html.escaped(lead()));
     parts.put("navigation", navigation(against));
     parts.put("banner", banner(against));
     parts.put("summary", summary());
@@ -81,10 +81,6 @@ final class Page {
     parts.put("costs", costs());
     parts.put("setting", SettingPage.of(root));
     parts.put("footer", footer());
-  }
-
-  private static String escaped(String text) {
-    return new Html().text(text).toString();
   }
 
   /** What ran, in two sentences. */
@@ -478,10 +474,6 @@ final class Page {
     properties.load(
         new StringReader(text("/META-INF/maven/org.webjars.npm/chart.js/pom.properties")));
     return properties.getProperty("version");
-  }
-
-  private static String resource(String name) throws IOException {
-    return text(name);
   }
 
   private static String text(String name) throws IOException {

@@ -2,6 +2,8 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.report.Figure.rounded;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -20,7 +22,6 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -142,11 +143,11 @@ public final class Results {
     Measured measured = run.measured();
     node.put("point", run.point());
     node.put("contender", measured.contender());
-    node.put("durability", measured.durability());
-    node.put("settings", measured.settings());
+    node.put("durability", measured.description().durability());
+    node.put("settings", measured.description().settings());
     node.put("fault", measured.fault());
-    node.put("measuredSeconds", rounded(measured.measuredNanos() / 1e9));
-    node.put("answered", measured.answered());
+    node.put("measuredSeconds", rounded(measured.calls().measuredNanos() / 1e9));
+    node.put("answered", measured.calls().answered());
     ObjectNode figures = node.putObject("figures");
     for (Figure figure : Figure.ALL) {
       double value = figure.value().applyAsDouble(run);
@@ -154,9 +155,9 @@ public final class Results {
         figures.put(figure.key(), rounded(value));
       }
     }
-    curve(node.putArray("latencyCurve"), measured.latencies());
-    timeline(node.putObject("timeline"), measured.timeline());
-    WarmUp.growthPercent(measured.timeline())
+    curve(node.putArray("latencyCurve"), measured.calls().latencies());
+    timeline(node.putObject("timeline"), measured.calls().timeline());
+    WarmUp.growthPercent(measured.calls().timeline())
         .ifPresent(growth -> node.put("growthPercent", rounded(growth)));
     ObjectNode counts = node.putObject("counts");
     measured.counts().forEach(counts::put);
@@ -166,7 +167,7 @@ public final class Results {
   /** The same for all runs of a contender at a point. */
   private static void everySetting(ObjectNode row, List<Run> runs) {
     SortedMap<String, String> all =
-        runs.get(row.get("runs").get(0).intValue()).measured().everySetting();
+        runs.get(row.get("runs").get(0).intValue()).measured().description().everySetting();
     if (!all.isEmpty()) {
       ObjectNode settings = row.putObject("everySetting");
       all.forEach(settings::put);
@@ -176,16 +177,12 @@ public final class Results {
   /** Up to the percentile behind which there is not one call left, and the longest. */
   private static void curve(ArrayNode curve, Histogram latencies) {
     long calls = latencies.getTotalCount();
-    List<Double> percentiles = new ArrayList<>();
     for (double percentile : PERCENTILES) {
       if (calls * (100 - percentile) / 100 >= 1) {
-        percentiles.add(percentile);
+        ArrayNode point = curve.addArray();
+        point.add(BigDecimal.valueOf(percentile));
+        point.add(rounded(latencies.getValueAtPercentile(percentile) / 1e6));
       }
-    }
-    for (double percentile : percentiles) {
-      ArrayNode point = curve.addArray();
-      point.add(BigDecimal.valueOf(percentile));
-      point.add(rounded(latencies.getValueAtPercentile(percentile) / 1e6));
     }
     if (calls > 0) {
       curve.addArray().add(100).add(rounded(latencies.getMaxValue() / 1e6));
@@ -210,9 +207,5 @@ public final class Results {
     history.put("good", verdict.good());
     ArrayNode problems = history.putArray("problems");
     verdict.problems().forEach(problems::add);
-  }
-
-  private static BigDecimal rounded(double value) {
-    return Figure.rounded(value);
   }
 }

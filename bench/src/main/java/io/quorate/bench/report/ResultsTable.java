@@ -4,9 +4,11 @@ package io.quorate.bench.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.Columns;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,39 +119,20 @@ final class ResultsTable {
     return row.get("history").get(field).booleanValue() ? "yes" : "NO";
   }
 
-  private interface Cell {
-    String of(JsonNode row);
-  }
-
-  private static Line line(String title, Iterable<JsonNode> table, Cell cell) {
+  private static Line line(
+      String title, Iterable<JsonNode> table, Function<JsonNode, String> cell) {
     List<String> cells = new ArrayList<>();
-    table.forEach(row -> cells.add(cell.of(row)));
+    table.forEach(row -> cells.add(cell.apply(row)));
     return new Line(title, cells);
   }
 
   /** Columns as wide as needed, a rule below the first line. */
   static String text(List<Line> lines) {
-    int columns = lines.get(0).cells.size();
-    int[] widths = new int[columns + 1];
-    for (Line line : lines) {
-      widths[0] = Math.max(widths[0], line.title.length());
-      for (int i = 0; i < columns; i++) {
-        widths[i + 1] = Math.max(widths[i + 1], line.cells.get(i).length());
-      }
-    }
-    StringBuilder table = new StringBuilder();
-    for (int i = 0; i < lines.size(); i++) {
-      Line line = lines.get(i);
-      table.append(line.title).append(" ".repeat(widths[0] - line.title.length()));
-      for (int c = 0; c < columns; c++) {
-        String cell = line.cells.get(c);
-        table.append("  ").append(" ".repeat(widths[c + 1] - cell.length())).append(cell);
-      }
-      table.append('\n');
-      if (i == 0) {
-        table.append("-".repeat(Arrays.stream(widths).sum() + 2 * columns)).append('\n');
-      }
-    }
-    return table.toString();
+    List<List<String>> rows = new ArrayList<>();
+    lines.forEach(
+        line -> rows.add(Stream.concat(Stream.of(line.title), line.cells.stream()).toList()));
+    List<String> table = Columns.align(rows);
+    table.add(1, "-".repeat(table.getFirst().length()));
+    return String.join("\n", table) + "\n";
   }
 }

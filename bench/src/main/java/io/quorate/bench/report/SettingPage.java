@@ -15,11 +15,11 @@ final class SettingPage {
   static String of(JsonNode root) {
     Html html = new Html().open("div", "class", "columns");
     html.open("div").leaf("h3", "Machine");
-    list(html, root.get("machine"), "");
+    list(html, root.get("machine"));
     html.leaf("h3", "Versions");
-    list(html, root.get("versions"), "");
+    list(html, root.get("versions"));
     html.close().open("div").leaf("h3", "Options");
-    list(html, root.get("options"), "");
+    list(html, root.get("options"));
     html.close().close();
     html.leaf(
         "p",
@@ -55,25 +55,25 @@ final class SettingPage {
                   : " at " + root.at("/sweep/option").textValue() + " " + Words.list(points);
           html.open("details")
               .leaf("summary", contender + at + ": " + settings.size() + " settings");
-          list(html, settings, "");
+          list(html, settings);
           html.end();
         }));
   }
 
-  private static void list(Html html, JsonNode object, String prefix) {
+  private static void list(Html html, JsonNode object) {
     html.open("dl");
-    items(html, object, prefix);
+    items(html, object);
     html.end();
   }
 
-  private static void items(Html html, JsonNode object, String prefix) {
+  private static void items(Html html, JsonNode object) {
     for (Map.Entry<String, JsonNode> each : object.properties()) {
       JsonNode value = each.getValue();
       if (value.isObject()) {
-        items(html, value, "");
+        items(html, value);
         continue;
       }
-      html.leaf("dt", prefix + title(each.getKey()));
+      html.leaf("dt", title(each.getKey()));
       html.leaf("dd", text(each.getKey(), value));
     }
   }

@@ -5,6 +5,7 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Locale;
 
 /** Numbers of {@code results.json} as people read them; no digit is added or dropped. */
 final class Words {
@@ -27,19 +28,8 @@ final class Words {
 
   /** Commas between thousands. */
   static String number(BigDecimal value) {
-    String plain = value.toPlainString();
-    int point = plain.indexOf('.');
-    String whole = point < 0 ? plain : plain.substring(0, point);
-    StringBuilder grouped = new StringBuilder();
-    int digits = whole.startsWith("-") ? 1 : 0;
-    grouped.append(whole, 0, digits);
-    for (int i = digits; i < whole.length(); i++) {
-      if (i > digits && (whole.length() - i) % 3 == 0) {
-        grouped.append(',');
-      }
-      grouped.append(whole.charAt(i));
-    }
-    return point < 0 ? grouped.toString() : grouped.append(plain.substring(point)).toString();
+    String format = "%,." + Math.max(0, value.scale()) + "f";
+    return String.format(Locale.ROOT, format, value);
   }
 
   /** Commas between thousands. */

@@ -60,7 +60,7 @@ final class ContendersTest {
     Measured measured = new Comparison(options, new PlantedFaultTest.Silence()).run().get(0);
     assertThat(measured.verdict().problems()).isEmpty();
     assertThat(measured.verdict().good()).isTrue();
-    assertThat(measured.answered()).isPositive();
+    assertThat(measured.calls().answered()).isPositive();
     return measured;
   }
 
@@ -68,7 +68,7 @@ final class ContendersTest {
   void aPeerIsLoadedApartAndNamesItsVersion() {
     Contender jraft = Contenders.named("jraft");
 
-    assertThat(jraft.settings(setup("jraft", new TreeMap<>())))
+    assertThat(jraft.describe(setup("jraft", new TreeMap<>())).settings())
         .contains("SOFAJRaft 1.", "election timeout 1000 ms");
     assertThat(Thread.currentThread().getContextClassLoader())
         .isEqualTo(ContendersTest.class.getClassLoader());
@@ -79,21 +79,22 @@ final class ContendersTest {
     TreeMap<String, String> settings = new TreeMap<>();
     settings.put("quorate.raft.heartbeat-interval", "40 ms");
 
-    assertThat(Contenders.named("raft").everySetting(setup("raft", settings)))
+    assertThat(Contenders.named("raft").describe(setup("raft", settings)).everySetting())
         .containsEntry("quorate.raft.heartbeat-interval", "40 ms")
         .containsEntry("quorate.raft.election-timeout", "150 ms .. 300 ms")
         .containsEntry("quorate.disk.durability", "fsync")
         .doesNotContainKeys("quorate.data-dir", "quorate.group", "quorate.members.n1");
-    assertThat(Contenders.named("jraft").everySetting(setup("jraft", settings))).isEmpty();
+    assertThat(Contenders.named("jraft").describe(setup("jraft", settings)).everySetting())
+        .isEmpty();
   }
 
   @Test
   void aPeerThatDoesNotSyncByDefaultSaysHowItWasMadeTo() {
     Contender aeron = Contenders.named("aeron");
 
-    assertThat(aeron.durability(setup("aeron", new TreeMap<>())))
+    assertThat(aeron.describe(setup("aeron", new TreeMap<>())).durability())
         .isEqualTo("fsync on a majority (file sync level 1)");
-    assertThat(aeron.settings(setup("aeron", new TreeMap<>())))
+    assertThat(aeron.describe(setup("aeron", new TreeMap<>())).settings())
         .contains("Aeron Cluster 1.", "leader heartbeat timeout 10 s (its default)");
   }
 
@@ -103,8 +104,8 @@ final class ContendersTest {
   void aPeerLosesItsLeaderAndNothingElse(String peer) throws InterruptedException {
     Measured measured = run(peer, Fault.KILL_LEADER, Conditions.DEFAULT);
 
-    assertThat(measured.gapNanos()).isPositive();
-    assertThat(measured.settings()).contains("(its default)");
+    assertThat(measured.calls().gapNanos()).isPositive();
+    assertThat(measured.description().settings()).contains("(its default)");
   }
 
   @Tag("slow")
@@ -146,7 +147,7 @@ final class ContendersTest {
                 .options());
 
     assertThat(measured.fault()).startsWith("stalled the disk of the leader n");
-    assertThat(measured.gapNanos()).isPositive().isLessThan(stall.toNanos());
+    assertThat(measured.calls().gapNanos()).isPositive().isLessThan(stall.toNanos());
     assertThat(measured.counts().get("role_changes")).isGreaterThanOrEqualTo(2);
   }
 
@@ -182,7 +183,7 @@ final class ContendersTest {
   void aThrottlingStoreLosesNothing() throws InterruptedException {
     Measured measured = run("s3", Fault.S3_503, Conditions.DEFAULT);
 
-    assertThat(measured.gapNanos()).isPositive();
+    assertThat(measured.calls().gapNanos()).isPositive();
   }
 
   @Tag("slow")

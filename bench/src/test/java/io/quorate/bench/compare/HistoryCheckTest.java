@@ -63,7 +63,7 @@ final class HistoryCheckTest {
 
   private HistoryVerdict verdict(boolean statesAgree) {
     return HistoryCheck.verdict(
-        OPTIONS, clients, machine.query(CounterMachine.diary()), statesAgree, new ArrayList<>());
+        OPTIONS, clients, machine.query(CounterMachine.diary()), statesAgree);
   }
 
   @Test

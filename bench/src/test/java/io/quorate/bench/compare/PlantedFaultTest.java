@@ -53,7 +53,7 @@ final class PlantedFaultTest {
     List<Measured> results =
         new Comparison(OPTIONS, new Silence(), (name, options) -> new Cheater(cheat)).run();
     assertThat(results).hasSize(1);
-    assertThat(results.get(0).answered()).isGreaterThan(CHEATED_COMMAND);
+    assertThat(results.get(0).calls().answered()).isGreaterThan(CHEATED_COMMAND);
     return results.get(0);
   }
 
@@ -80,9 +80,9 @@ final class PlantedFaultTest {
             .get(0);
 
     assertThat(measured.verdict().good()).isTrue();
-    assertThat(measured.answered())
+    assertThat(measured.calls().answered())
         .isPositive()
-        .isLessThan(3L * perSecond * measured.measuredNanos() / 1_000_000_000);
+        .isLessThan(3L * perSecond * measured.calls().measuredNanos() / 1_000_000_000);
   }
 
   @Test
@@ -174,9 +174,6 @@ final class PlantedFaultTest {
     }
 
     @Override
-    public void open(int clients) {}
-
-    @Override
     public CompletableFuture<byte[]> write(int client, byte[] command) {
       return CompletableFuture.supplyAsync(() -> answer(command), thread);
     }
@@ -204,11 +201,6 @@ final class PlantedFaultTest {
     }
 
     @Override
-    public CompletableFuture<byte[]> read(byte[] query) {
-      return readLinearizable(query);
-    }
-
-    @Override
     public CompletableFuture<byte[]> readLinearizable(byte[] query) {
       return CompletableFuture.supplyAsync(() -> machine.query(query), thread);
     }
@@ -224,8 +216,8 @@ final class PlantedFaultTest {
     }
 
     @Override
-    public String durability() {
-      return "none";
+    public Description describe() {
+      return new Description("none", "");
     }
 
     @Override

@@ -3,8 +3,10 @@
 package io.quorate.bench.report;
 
 import io.quorate.bench.compare.Asked;
+import io.quorate.bench.compare.CallStatistics;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.Costs;
+import io.quorate.bench.compare.Description;
 import io.quorate.bench.compare.HistoryVerdict;
 import io.quorate.bench.compare.Measured;
 import io.quorate.bench.compare.Prices;
@@ -102,13 +104,12 @@ final class Planted {
         options,
         new Measured(
             contender,
-            contender.equals("s3") ? "fsync of the embedded store" : "fsync on a majority",
-            SECONDS * 1_000_000_000L,
-            answered,
-            latencies,
-            3,
-            0,
-            250_123_456L,
+            new Description(
+                contender.equals("s3") ? "fsync of the embedded store" : "fsync on a majority",
+                "",
+                settings(contender)),
+            new CallStatistics(
+                SECONDS * 1_000_000_000L, answered, latencies, 3, 0, 250_123_456L, timeline),
             fault,
             counts(contender, answered),
             contender.equals("peer") ? OptionalLong.empty() : OptionalLong.of(changes),
@@ -116,8 +117,6 @@ final class Planted {
             contender.equals("s3") ? 1.003 : 0,
             Prices.shipped("standard"),
             verdict,
-            "",
-            settings(contender),
             new Costs(
                 12_345_678_901L,
                 OptionalDouble.of(0.125),
@@ -125,8 +124,7 @@ final class Planted {
                 OptionalLong.of(answered / 40),
                 OptionalLong.of(answered / 5),
                 OptionalLong.of(answered * 2_345),
-                OptionalLong.empty()),
-            timeline));
+                OptionalLong.empty())));
   }
 
   /** What only our own contenders tell. */

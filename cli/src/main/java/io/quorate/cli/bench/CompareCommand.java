@@ -249,8 +249,8 @@ public final class CompareCommand extends Subcommand {
     out.flush();
     runs.stream()
         .map(Run::measured)
-        .filter(result -> !result.settings().isEmpty())
-        .map(result -> result.contender() + ": " + result.settings())
+        .filter(result -> !result.description().settings().isEmpty())
+        .map(result -> result.contender() + ": " + result.description().settings())
         .distinct()
         .forEach(err::println);
     outcome.problems().forEach(err::println);

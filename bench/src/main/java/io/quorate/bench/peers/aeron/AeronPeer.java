@@ -11,6 +11,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.Description;
 import io.quorate.bench.compare.GroupSetup;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.Target;
@@ -64,22 +65,19 @@ public final class AeronPeer implements Contender {
   }
 
   @Override
-  public String durability(GroupSetup setup) {
-    return setup.durability() + " (file sync level " + syncLevel(setup) + ")";
-  }
-
-  @Override
-  public String settings(GroupSetup setup) {
-    return "Aeron Cluster "
-        + Contender.version(ConsensusModule.class)
-        + ", file sync level "
-        + syncLevel(setup)
-        + " of archive, catalog and cluster (0 is its default), leader heartbeat timeout "
-        + TimeUnit.NANOSECONDS.toSeconds(
-            ConsensusModule.Configuration.LEADER_HEARTBEAT_TIMEOUT_DEFAULT_NS)
-        + " s (its default), driver and archive with one shared thread each, back-off idle"
-        + " strategies, reads as commands through the log (it has no other linearizable ones), one"
-        + " client that repeats nothing";
+  public Description describe(GroupSetup setup) {
+    return new Description(
+        setup.durability() + " (file sync level " + syncLevel(setup) + ")",
+        "Aeron Cluster "
+            + Contender.version(ConsensusModule.class)
+            + ", file sync level "
+            + syncLevel(setup)
+            + " of archive, catalog and cluster (0 is its default), leader heartbeat timeout "
+            + TimeUnit.NANOSECONDS.toSeconds(
+                ConsensusModule.Configuration.LEADER_HEARTBEAT_TIMEOUT_DEFAULT_NS)
+            + " s (its default), driver and archive with one shared thread each, back-off idle"
+            + " strategies, reads as commands through the log (it has no other linearizable ones),"
+            + " one client that repeats nothing");
   }
 
   private static int syncLevel(GroupSetup setup) {

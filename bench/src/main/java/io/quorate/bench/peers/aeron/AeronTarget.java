@@ -85,16 +85,8 @@ final class AeronTarget implements Target, EgressListener {
   }
 
   @Override
-  public void open(int clients) {}
-
-  @Override
   public CompletableFuture<byte[]> write(int client, byte[] command) {
     return send(new Call(Message.COMMAND, command));
-  }
-
-  @Override
-  public CompletableFuture<byte[]> read(byte[] query) {
-    return readLinearizable(query);
   }
 
   @Override

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.Description;
 import io.quorate.bench.compare.GroupSetup;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.Target;
@@ -72,19 +73,16 @@ public final class JraftPeer implements Contender {
   }
 
   @Override
-  public String durability(GroupSetup setup) {
-    return setup.durability();
-  }
-
-  @Override
-  public String settings(GroupSetup setup) {
-    return "SOFAJRaft "
-        + Contender.version(Node.class)
-        + ", election timeout "
-        + new NodeOptions().getElectionTimeoutMs()
-        + " ms (its default), linearizable reads by read index, RPC queue of "
-        + QUEUE_CALLS_MAX
-        + " calls (600 by default), RocksDB as ours, client repeats nothing that is unclear";
+  public Description describe(GroupSetup setup) {
+    return new Description(
+        setup.durability(),
+        "SOFAJRaft "
+            + Contender.version(Node.class)
+            + ", election timeout "
+            + new NodeOptions().getElectionTimeoutMs()
+            + " ms (its default), linearizable reads by read index, RPC queue of "
+            + QUEUE_CALLS_MAX
+            + " calls (600 by default), RocksDB as ours, client repeats nothing that is unclear");
   }
 
   @Override

@@ -42,16 +42,8 @@ final class JraftTarget implements Target {
   }
 
   @Override
-  public void open(int clients) {}
-
-  @Override
   public CompletableFuture<byte[]> write(int client, byte[] command) {
     return new Call(new Message(Message.WRITE, command)).send();
-  }
-
-  @Override
-  public CompletableFuture<byte[]> read(byte[] query) {
-    return readLinearizable(query);
   }
 
   @Override

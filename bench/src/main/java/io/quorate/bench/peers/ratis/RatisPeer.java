@@ -4,6 +4,7 @@ package io.quorate.bench.peers.ratis;
 
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.Description;
 import io.quorate.bench.compare.GroupSetup;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.Target;
@@ -49,18 +50,15 @@ public final class RatisPeer implements Contender {
   }
 
   @Override
-  public String durability(GroupSetup setup) {
-    return setup.durability();
-  }
-
-  @Override
-  public String settings(GroupSetup setup) {
-    return "Apache Ratis "
-        + Contender.version(RaftServer.class)
-        + ", election timeout 150 to 300 ms (its default), linearizable reads by read index,"
-        + " outstanding requests at most "
-        + outstanding(setup)
-        + " (100 by default), client retries through its retry cache";
+  public Description describe(GroupSetup setup) {
+    return new Description(
+        setup.durability(),
+        "Apache Ratis "
+            + Contender.version(RaftServer.class)
+            + ", election timeout 150 to 300 ms (its default), linearizable reads by read index,"
+            + " outstanding requests at most "
+            + outstanding(setup)
+            + " (100 by default), client retries through its retry cache");
   }
 
   private static int outstanding(GroupSetup setup) {

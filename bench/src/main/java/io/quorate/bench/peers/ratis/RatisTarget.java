@@ -23,16 +23,8 @@ final class RatisTarget implements Target {
   }
 
   @Override
-  public void open(int clients) {}
-
-  @Override
   public CompletableFuture<byte[]> write(int client, byte[] command) {
     return answer(this.client.async().send(CounterStateMachine.message(command)));
-  }
-
-  @Override
-  public CompletableFuture<byte[]> read(byte[] query) {
-    return readLinearizable(query);
   }
 
   @Override

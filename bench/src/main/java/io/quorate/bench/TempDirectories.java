@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.bench.jmh;
+package io.quorate.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The data directories of one run, including those of its forks. */
-final class TempDirectories {
+public final class TempDirectories {
   private static final String PROPERTY = "quorate.bench.run";
 
   /** The same in all JVMs of a run, so that the parent can clean up after a crashed fork. */
@@ -21,21 +21,21 @@ final class TempDirectories {
 
   private TempDirectories() {}
 
-  static Path parent() {
+  public static Path parent() {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  static Path create() throws IOException {
+  public static Path create() throws IOException {
     return Files.createTempDirectory(parent(), PREFIX);
   }
 
   /** Returns the JVM option that makes a fork part of this run. */
-  static String forkOption() {
+  public static String forkOption() {
     return "-D" + PROPERTY + "=" + PREFIX;
   }
 
   /** Deletes all directories that are left of this run. */
-  static void deleteAll() {
+  public static void deleteAll() {
     try (DirectoryStream<Path> left = Files.newDirectoryStream(parent(), PREFIX + "*")) {
       left.forEach(TempDirectories::delete);
     } catch (IOException e) {
@@ -43,7 +43,7 @@ final class TempDirectories {
     }
   }
 
-  static void delete(Path directory) {
+  public static void delete(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);

@@ -1,0 +1,43 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import org.HdrHistogram.Histogram;
+
+/**
+ * Throughput, latency and failures of a run, as the clients saw them.
+ *
+ * @param answered the number of calls answered within {@code measuredNanos}
+ * @param latencies the latencies of these calls in nanoseconds
+ * @param indeterminate the number of calls with an unknown outcome
+ * @param refused the number of calls that were certainly not applied
+ * @param gapNanos the longest time without an answer after the fault; 0 without a fault
+ */
+public record CallStatistics(
+    long measuredNanos,
+    long answered,
+    Histogram latencies,
+    long indeterminate,
+    long refused,
+    long gapNanos,
+    Timeline timeline) {
+
+  /** Returns the commands and reads answered per second. */
+  public double perSecond() {
+    return answered * 1e9 / measuredNanos;
+  }
+
+  /** Returns the latency in milliseconds at a percentile from 0 to 100. */
+  public double millisAt(double percentile) {
+    return latencies.getValueAtPercentile(percentile) / 1e6;
+  }
+
+  /** Returns the highest latency in milliseconds. */
+  public double maxMillis() {
+    return latencies.getMaxValue() / 1e6;
+  }
+
+  double perCall(double total) {
+    return answered == 0 ? 0 : total / answered;
+  }
+}
