@@ -41,23 +41,8 @@ public final class Channels {
    *
    * @param attempt number of the attempt; a host with several addresses gets each in turn
    * @param tls null for plain text
+   * @param token sent with each call; null if there is none
    * @param messageBytesMax largest message accepted
-   */
-  public static void open(
-      Endpoint endpoint,
-      int attempt,
-      @Nullable TlsFiles tls,
-      int messageBytesMax,
-      Consumer<ManagedChannel> opened,
-      Consumer<Status> failed) {
-    open(endpoint, attempt, tls, null, messageBytesMax, opened, failed);
-  }
-
-  /**
-   * As {@link #open(Endpoint, int, TlsFiles, int, Consumer, Consumer)}, for a client that shows a
-   * token with each call.
-   *
-   * @param token null: it has none
    */
   public static void open(
       Endpoint endpoint,

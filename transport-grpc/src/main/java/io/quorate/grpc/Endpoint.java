@@ -90,11 +90,6 @@ public record Endpoint(String host, int port) {
     return new InetSocketAddress(nameless, port);
   }
 
-  /** The endpoint that a socket is bound to. */
-  public static Endpoint of(InetSocketAddress address) {
-    return new Endpoint(address.getAddress().getHostAddress(), address.getPort());
-  }
-
   /** As {@link #parse} reads it. */
   @Override
   public String toString() {

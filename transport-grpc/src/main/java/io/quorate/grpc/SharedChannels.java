@@ -65,6 +65,7 @@ public final class SharedChannels {
         endpoint,
         attempt,
         tls,
+        null,
         messageBytesMax,
         channel -> {
           ManagedChannel lent = join(endpoint, channel);

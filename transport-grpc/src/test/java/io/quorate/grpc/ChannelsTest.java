@@ -13,7 +13,13 @@ final class ChannelsTest {
   private static Status failure(String host, Runnable whenOpened) {
     CompletableFuture<Status> failed = new CompletableFuture<>();
     Channels.open(
-        new Endpoint(host, 7101), 0, null, 1 << 10, channel -> whenOpened.run(), failed::complete);
+        new Endpoint(host, 7101),
+        0,
+        null,
+        null,
+        1 << 10,
+        channel -> whenOpened.run(),
+        failed::complete);
     return Await.value(failed);
   }
 

@@ -17,6 +17,10 @@ public final class ConnectionFailed extends IOException {
     this.problem = problem;
   }
 
+  ConnectionFailed(ConnectionProblem.Kind kind, String text) {
+    this(new ConnectionProblem(kind, text));
+  }
+
   /** Why. */
   public ConnectionProblem problem() {
     return problem;

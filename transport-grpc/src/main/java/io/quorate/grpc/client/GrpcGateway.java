@@ -74,11 +74,6 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     return gateway;
   }
 
-  /** Where it connects to. */
-  public Endpoint endpoint() {
-    return endpoint;
-  }
-
   /**
    * What the replica said at the handshake of the present attempt or connection; fails with {@link
    * ConnectionFailed} if there is none. Completes on an event loop.

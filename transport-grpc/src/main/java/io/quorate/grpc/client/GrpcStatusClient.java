@@ -49,25 +49,6 @@ public final class GrpcStatusClient {
   private final @Nullable Token token;
 
   /**
-   * Prepares to ask whichever group is there.
-   *
-   * @param tls null for plain text
-   */
-  public GrpcStatusClient(@Nullable TlsFiles tls) {
-    this(tls, null, null);
-  }
-
-  /**
-   * Prepares to ask.
-   *
-   * @param tls null for plain text
-   * @param group of several behind one port; null: the first
-   */
-  public GrpcStatusClient(@Nullable TlsFiles tls, @Nullable GroupId group) {
-    this(tls, group, null);
-  }
-
-  /**
    * Prepares to ask.
    *
    * @param tls null for plain text
@@ -134,8 +115,7 @@ public final class GrpcStatusClient {
   }
 
   private static ConnectionFailed silence(Endpoint endpoint) {
-    return new ConnectionFailed(
-        new ConnectionProblem(Kind.UNREACHABLE, "no answer from " + endpoint + " in time"));
+    return new ConnectionFailed(Kind.UNREACHABLE, "no answer from " + endpoint + " in time");
   }
 
   private <Q, R, T> void ask(
@@ -166,9 +146,8 @@ public final class GrpcStatusClient {
             } catch (IllegalArgumentException e) {
               answer.completeExceptionally(
                   new ConnectionFailed(
-                      new ConnectionProblem(
-                          Kind.OTHER_VERSION,
-                          "the answer of " + endpoint + " cannot be read: " + e.getMessage())));
+                      Kind.OTHER_VERSION,
+                      "the answer of " + endpoint + " cannot be read: " + e.getMessage()));
             }
           }
 
@@ -182,16 +161,14 @@ public final class GrpcStatusClient {
           public void onCompleted() {
             channel.shutdownNow();
             answer.completeExceptionally( // changes nothing if there was an answer
-                new ConnectionFailed(
-                    new ConnectionProblem(Kind.UNREACHABLE, endpoint + " answered nothing")));
+                new ConnectionFailed(Kind.UNREACHABLE, endpoint + " answered nothing"));
           }
         });
   }
 
   private ConnectionFailed failure(Endpoint endpoint, Throwable cause) {
     if (!(cause instanceof StatusRuntimeException refused)) {
-      return new ConnectionFailed(
-          new ConnectionProblem(Kind.UNREACHABLE, "no answer from " + endpoint + ": " + cause));
+      return new ConnectionFailed(Kind.UNREACHABLE, "no answer from " + endpoint + ": " + cause);
     }
     Refusal written = RefusalTable.written(refused.getStatus(), refused.getTrailers());
     if (written != null) {

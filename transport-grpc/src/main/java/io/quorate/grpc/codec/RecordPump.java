@@ -5,16 +5,13 @@ package io.quorate.grpc.codec;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.grpc.DrainLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gathers the records of several threads into frames, and hands those to one stream, by one thread
@@ -28,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * to copy a record.
  */
 public final class RecordPump {
-  private static final Logger log = LoggerFactory.getLogger(RecordPump.class);
   private static final int SPARE_FRAMES_MAX = 2;
 
   /** The stream, as far as it is needed; called by one thread at a time. */
@@ -59,8 +55,7 @@ public final class RecordPump {
   private final Wire wire;
   private final int frameBytes;
   private final long bytesMax;
-  private final AtomicInteger drains = new AtomicInteger();
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final DrainLoop writer = new DrainLoop(this::turn, this::abort);
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.
@@ -133,7 +128,7 @@ public final class RecordPump {
       lock.unlock();
     }
     if (due) {
-      wake();
+      writer.schedule(loop);
     }
     return Offer.TAKEN;
   }
@@ -153,7 +148,7 @@ public final class RecordPump {
       lock.unlock();
     }
     if (due) {
-      wake();
+      writer.schedule(loop);
     }
   }
 
@@ -176,7 +171,7 @@ public final class RecordPump {
     } finally {
       lock.unlock();
     }
-    wake();
+    writer.schedule(loop);
   }
 
   /** Bytes that wait. */
@@ -226,42 +221,16 @@ public final class RecordPump {
     }
   }
 
-  private void wake() {
-    Executor eventLoop = loop;
-    if (eventLoop != null && !scheduled.getAndSet(true)) {
-      eventLoop.execute(() -> {
-        scheduled.set(false);
-        drain();
-      });
-    }
-  }
-
   /** Sends what waits, as far as the stream is ready for it; to be called when it becomes so. */
   public void drain() {
-    if (drains.getAndIncrement() != 0) {
-      return; // who is at it sees the new number, and goes around once more
-    }
-    int seen = 1;
-    do {
-      try {
-        turn();
-      } catch (Throwable e) {
-        fail(e); // else nobody would ever drain again, and what waits would wait for ever
-      }
-      seen = drains.addAndGet(-seen);
-    } while (seen != 0);
+    writer.drain();
   }
 
   /** A stream that cannot be written to ends, which answers all that is on it. */
-  private void fail(Throwable thrown) {
-    log.error("a stream broke while it was written to", thrown);
+  private void abort(Status status) {
     if (!closed) {
       closed = true;
-      try {
-        wire.close(Status.INTERNAL.withDescription("cannot send: " + thrown), new Metadata());
-      } catch (RuntimeException e) {
-        log.debug("it has ended already", e);
-      }
+      wire.close(status, new Metadata());
     }
   }
 

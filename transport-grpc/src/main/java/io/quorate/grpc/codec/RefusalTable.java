@@ -3,6 +3,7 @@
 package io.quorate.grpc.codec;
 
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.NodeId;
@@ -112,6 +113,12 @@ public final class RefusalTable {
     Row row = Row.of(refusal.code());
     return new StatusRuntimeException(
         Status.fromCode(row.status).withDescription(refusal.text()), trailers(refusal));
+  }
+
+  /** Closes a new call with a refusal, and returns a listener that ignores the rest of it. */
+  public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Refusal refusal) {
+    call.close(status(refusal).getStatus(), trailers(refusal));
+    return new ServerCall.Listener<>() {};
   }
 
   /** What is added to the status of a refusal so that it can be read back exactly. */

@@ -37,7 +37,6 @@ import java.util.TreeMap;
  * offers.
  */
 public final class GrpcTransport implements Transport {
-  private final PeerConfig config;
   private final MessageCodec codec;
   private final TransportStats stats = new TransportStats();
   private final PeerInbox inbox;
@@ -64,7 +63,6 @@ public final class GrpcTransport implements Transport {
     if (tls != null) {
       tls.verify();
     }
-    this.config = config;
     this.codec = codec;
     inbox = new PeerInbox(codec, stats);
     peers = new Peers(config, channels, inbox, stats);
@@ -142,11 +140,6 @@ public final class GrpcTransport implements Transport {
   /** What was sent, received and dropped. */
   public TransportStats stats() {
     return stats;
-  }
-
-  /** The configuration it was made with. */
-  public PeerConfig config() {
-    return config;
   }
 
   /** Ends all connections without waiting; no message is handed on from now on. */

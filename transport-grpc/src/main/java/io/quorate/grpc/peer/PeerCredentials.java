@@ -75,7 +75,7 @@ final class PeerCredentials {
   private synchronized List<CompletableFuture<Optional<Welcome>>> askMembers(
       SortedMap<NodeId, Endpoint> known) {
     if (lookup.stream().allMatch(CompletableFuture::isDone)) {
-      GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group());
+      GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null);
       List<CompletableFuture<Optional<Welcome>>> asked = new ArrayList<>();
       known.forEach((node, address) -> {
         if (!node.equals(config.self())) {

@@ -4,18 +4,15 @@ package io.quorate.grpc.peer;
 
 import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.grpc.DrainLoop;
 import io.quorate.grpc.codec.PeerFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection to a peer, from either side: takes messages from any thread, and hands them to
@@ -30,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * fast lane: there they wait for no more than what the system has taken already.
  */
 final class PeerStream {
-  private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
-
   /** How much gRPC may hold for a slow line before it is not ready for more. */
   static final int READY_BELOW_BYTES = 256 << 10;
 
@@ -62,8 +57,7 @@ final class PeerStream {
   private final Queue<WireMessage> quick = new ConcurrentLinkedQueue<>();
   private final AtomicLong quickBytes = new AtomicLong();
   private volatile @Nullable Wire fastLane;
-  private final AtomicInteger drains = new AtomicInteger();
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final DrainLoop writer = new DrainLoop(this::turn, this::abort);
   private volatile @Nullable Executor loop;
   private volatile PeerFrame.@Nullable Hello hello;
   private volatile @Nullable Status closing;
@@ -89,13 +83,7 @@ final class PeerStream {
 
   /** Sends soon what was offered. */
   void flush() {
-    Executor eventLoop = loop;
-    if (eventLoop != null && !scheduled.getAndSet(true)) {
-      eventLoop.execute(() -> {
-        scheduled.set(false);
-        drain();
-      });
-    }
+    writer.schedule(loop);
   }
 
   /** Names the way for messages that overtake others; null if there is none any more. */
@@ -152,30 +140,14 @@ final class PeerStream {
 
   /** Sends what waits, as far as gRPC is ready for it; from any thread. */
   void drain() {
-    if (drains.getAndIncrement() != 0) {
-      return; // who is at it sees the new number, and goes around once more
-    }
-    int seen = 1;
-    do {
-      try {
-        turn();
-      } catch (Throwable e) {
-        fail(e); // else nobody would ever drain again, on a connection that seems to live
-      }
-      seen = drains.addAndGet(-seen);
-    } while (seen != 0);
+    writer.drain();
   }
 
   /** A stream that cannot be written to ends, and is made anew. */
-  private void fail(Throwable thrown) {
-    log.error("a connection broke while it was written to", thrown);
+  private void abort(Status status) {
     if (!closed) {
       closed = true;
-      try {
-        wire.close(Status.INTERNAL.withDescription("cannot send: " + thrown));
-      } catch (RuntimeException e) {
-        log.debug("it has ended already", e);
-      }
+      wire.close(status);
     }
   }
 

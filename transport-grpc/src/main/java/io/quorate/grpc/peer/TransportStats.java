@@ -20,11 +20,6 @@ public final class TransportStats {
   final LongAdder malformed = new LongAdder();
   final LongAdder connects = new LongAdder();
 
-  /** Messages handed to connections. */
-  public long messagesSent() {
-    return messagesSent.sum();
-  }
-
   /** Messages dropped for whatever reason before they were sent. */
   public long dropped() {
     return droppedUnconnected.sum() + droppedFull.sum() + droppedTooLarge.sum();

@@ -6,7 +6,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.group.ChangeRequest;
@@ -39,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +65,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final SortedMap<NodeId, Endpoint> members;
   private final ReplicaDoor door;
   private final Caller caller;
-  private final Runnable onEnd;
+  private final Consumer<ClientConnection> onEnd;
   private final ServerCall<CallFrame, CallFrame> call;
   private final RecordPump pump;
   private final AtomicInteger unanswered = new AtomicInteger();
@@ -83,7 +83,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       ReplicaDoor door,
       Caller caller,
       ServerCall<CallFrame, CallFrame> call,
-      Runnable onEnd) {
+      Consumer<ClientConnection> onEnd) {
     this.config = config;
     this.members = members;
     this.door = door;
@@ -114,9 +114,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void refuseStream(Refusal refusal) {
-    StatusRuntimeException refused = RefusalTable.status(refusal);
-    Metadata trailers = refused.getTrailers();
-    pump.close(refused.getStatus(), trailers == null ? new Metadata() : trailers);
+    pump.close(RefusalTable.status(refusal).getStatus(), RefusalTable.trailers(refusal));
   }
 
   @Override
@@ -400,7 +398,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   private void end() {
     pump.ended(tag -> {});
-    onEnd.run();
+    onEnd.accept(this);
   }
 
   /**

@@ -5,7 +5,6 @@ package io.quorate.grpc.server;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.StatusRuntimeException;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.Refusal;
@@ -85,13 +84,8 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     if (closed || to == null) {
       String state = closed ? " is closing" : " is starting";
       RefusalCode code = closed ? RefusalCode.CLOSED : RefusalCode.NOT_READY;
-      StatusRuntimeException refused =
-          RefusalTable.status(Refusal.of(code, "node " + config.self() + state));
-      Metadata trailers = refused.getTrailers();
-      call.close(refused.getStatus(), trailers == null ? new Metadata() : trailers);
-      return new ServerCall.Listener<>() {};
+      return RefusalTable.refuse(call, Refusal.of(code, "node " + config.self() + state));
     }
-    ClientConnection[] self = new ClientConnection[1];
     ClientConnection connection =
         new ClientConnection(
             config,
@@ -99,11 +93,10 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             to,
             new Caller(config.access(), config.group(), this::members, call, headers),
             call,
-            () -> {
-              connections.remove(self[0]);
+            ended -> {
+              connections.remove(ended);
               onEnd();
             });
-    self[0] = connection;
     connections.add(connection);
     if (closed) {
       connection.drain(); // closing did not see it

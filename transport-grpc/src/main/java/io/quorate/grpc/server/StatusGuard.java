@@ -6,7 +6,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.quorate.grpc.access.Caller;
 import io.quorate.grpc.access.Right;
 import io.quorate.grpc.codec.RefusalTable;
@@ -32,10 +31,7 @@ final class StatusGuard implements ServerInterceptor {
     if (method.equals(ReplicaGrpc.getStatusMethod().getFullMethodName())) {
       Caller caller = new Caller(config.access(), config.group(), clients::members, call, headers);
       if (!caller.may(Right.READ)) {
-        StatusRuntimeException refused = RefusalTable.status(caller.refusal(Right.READ));
-        Metadata trailers = refused.getTrailers();
-        call.close(refused.getStatus(), trailers == null ? new Metadata() : trailers);
-        return new ServerCall.Listener<>() {};
+        return RefusalTable.refuse(call, caller.refusal(Right.READ));
       }
     }
     return next.startCall(call, headers);

@@ -674,13 +674,14 @@ final class GrpcGatewayTest {
           });
       gateways.forEach(GrpcGateway::close);
       gateways.clear();
-      Channels.open(forgotten, 0, null, 1 << 10, channel -> {}, status -> {});
+      Channels.open(forgotten, 0, null, null, 1 << 10, channel -> {}, status -> {});
       Await.until(
           "the channel that this test forgot is found",
           () -> {
             System.gc();
             // The next one looks for others.
-            Channels.open(nobody, 0, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
+            Channels.open(
+                nobody, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
             return orphans.mention(forgotten);
           });
       assertThat(orphans.mention(nobody)).isFalse();

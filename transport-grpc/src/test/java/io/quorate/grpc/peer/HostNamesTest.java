@@ -45,7 +45,7 @@ final class HostNamesTest {
       try (GrpcGateway gateway = GrpcGateway.connect(CLIENT, named)) {
         assertThat(Await.value(gateway.welcome()).node()).isEqualTo(B);
       }
-      GrpcStatusClient questions = new GrpcStatusClient(null);
+      GrpcStatusClient questions = new GrpcStatusClient(null, null, null);
       assertThat(Await.value(questions.members(named, Duration.ofSeconds(20))).node()).isEqualTo(B);
     }
   }

@@ -119,11 +119,12 @@ final class SharedPortTest {
   void whoAsksForAGroupIsToldOfThatOne() {
     startAll();
     Endpoint port = ends.get(0).server.endpoint();
-    assertThat(Await.value(new GrpcStatusClient(null, STOCK).members(port, PATIENCE)).group())
+    assertThat(Await.value(new GrpcStatusClient(null, STOCK, null).members(port, PATIENCE)).group())
         .isEqualTo(STOCK);
-    assertThat(Await.value(new GrpcStatusClient(null, ORDERS).members(port, PATIENCE)).group())
+    assertThat(
+            Await.value(new GrpcStatusClient(null, ORDERS, null).members(port, PATIENCE)).group())
         .isEqualTo(ORDERS);
-    assertThat(Await.value(new GrpcStatusClient(null).members(port, PATIENCE)).group())
+    assertThat(Await.value(new GrpcStatusClient(null, null, null).members(port, PATIENCE)).group())
         .isEqualTo(ORDERS);
   }
 

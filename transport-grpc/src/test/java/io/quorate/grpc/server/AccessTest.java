@@ -230,7 +230,9 @@ final class AccessTest {
   void anExpiredCertificateDoesNotGetIn() {
     AccessRules rules = rules(Map.of(), Map.of("late", Right.OPERATE));
     try (GrpcServer server = serve(new Access(() -> rules), node)) {
-      assertThat(Await.failure(new GrpcStatusClient(late).report(server.endpoint(), PATIENCE)))
+      assertThat(
+              Await.failure(
+                  new GrpcStatusClient(late, null, null).report(server.endpoint(), PATIENCE)))
           .hasMessageContaining("late.crt expired at 20");
     }
   }

@@ -60,7 +60,8 @@ final class ExpiredCertificatesTest {
   }
 
   private static String failure(TlsFiles client, Endpoint endpoint) {
-    return Await.failure(new GrpcStatusClient(client).report(endpoint, PATIENCE)).getMessage();
+    return Await.failure(new GrpcStatusClient(client, null, null).report(endpoint, PATIENCE))
+        .getMessage();
   }
 
   @Test
@@ -79,7 +80,7 @@ final class ExpiredCertificatesTest {
       Certificates.renew(node, ending);
       Await.until("the client connects", gateway::connected);
       ReplicaReport report =
-          Await.value(new GrpcStatusClient(client).report(server.endpoint(), PATIENCE));
+          Await.value(new GrpcStatusClient(client, null, null).report(server.endpoint(), PATIENCE));
       assertThat(report.health()).contains("expired.crt expires in 10 days, at 20");
       assertThat(report.healthy()).isTrue();
       assertThat(client.notices())
@@ -95,7 +96,9 @@ final class ExpiredCertificatesTest {
     try (GrpcServer server = server(good)) {
       assertThat(failure(client, server.endpoint())).contains("expired.crt expired at 20");
       Certificates.renew(client, good);
-      assertThat(Await.value(new GrpcStatusClient(client).report(server.endpoint(), PATIENCE)))
+      assertThat(
+              Await.value(
+                  new GrpcStatusClient(client, null, null).report(server.endpoint(), PATIENCE)))
           .isNotNull();
     }
   }

@@ -76,7 +76,7 @@ final class GrpcServerTest {
   @Test
   void tellsHowTheReplicaIs() {
     EchoDoor door = new EchoDoor();
-    GrpcStatusClient client = new GrpcStatusClient(null);
+    GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
       Throwable early = Await.failure(client.report(server.endpoint(), PATIENCE));
       assertThat(early).isInstanceOf(ConnectionFailed.class).hasMessageContaining("n1 is starting");
@@ -111,7 +111,7 @@ final class GrpcServerTest {
 
   @Test
   void tellsWhereTheMembersAreEvenWhileStarting() {
-    GrpcStatusClient client = new GrpcStatusClient(null);
+    GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
       Welcome welcome = Await.value(client.members(server.endpoint(), PATIENCE));
       assertThat(welcome.group()).isEqualTo(GroupId.of("orders"));
@@ -122,7 +122,7 @@ final class GrpcServerTest {
 
   @Test
   void nobodyToAskIsAnError() throws IOException {
-    GrpcStatusClient client = new GrpcStatusClient(null);
+    GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
       Throwable late = Await.failure(client.report(endpoint, Duration.ofMillis(100)));
