@@ -243,4 +243,14 @@ class ReadTest {
     leader.receive(N2, new AppendOk(2, 4, lastRound(leader))).tick();
     assertThat(leader.lastTo(N2, Append.class).quorumAgeNanos()).isLessThan(100_000_000L);
   }
+
+  /** A follower cannot date a heartbeat, or serve a bounded read, without this round. */
+  @Test
+  void heartbeatsNameTheRoundThatEachFollowerEchoed() {
+    Fixture leader = Fixture.ofThree().start().leadAndCommit().tick();
+    long round = lastRound(leader);
+    echo(leader, round).tick();
+    assertThat(leader.lastTo(N2, Append.class).echoedRound()).isPositive().isEqualTo(round);
+    assertThat(leader.lastTo(N3, Append.class).echoedRound()).isZero();
+  }
 }

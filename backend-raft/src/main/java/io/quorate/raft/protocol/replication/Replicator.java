@@ -183,11 +183,16 @@ public final class Replicator {
 
   private Append message(List<Entry> entries, Now now) {
     Entry first = entries.get(0);
-    return append(first.slot() - 1, first.parentHash(), 0, entries, now);
+    return append(first.slot() - 1, first.parentHash(), 0, 0, entries, now);
   }
 
   private Append append(
-      long prevSlot, @Nullable ChainHash prevHash, long pauseNanos, List<Entry> entries, Now now) {
+      long prevSlot,
+      @Nullable ChainHash prevHash,
+      long echoedRound,
+      long pauseNanos,
+      List<Entry> entries,
+      Now now) {
     return new Append(
         log.term(),
         prevSlot,
@@ -196,7 +201,7 @@ public final class Replicator {
         log.commit(),
         rounds.round(),
         rounds.confirmedAgeNanos(now.monotonicNanos()),
-        0,
+        echoedRound,
         pauseNanos,
         entries);
   }
@@ -222,9 +227,10 @@ public final class Replicator {
       long prev = waits ? 0 : follower.next() - 1;
       ChainHash hash = prev == 0 ? ChainHash.ROOT : log.hashAt(prev);
       if (prev > 0 && follower.isCrowded()) {
-        out.send(new Outgoing(follower.node(), append(0, ChainHash.ROOT, 0, List.of(), now)));
+        out.send(new Outgoing(follower.node(), append(0, ChainHash.ROOT, 0, 0, List.of(), now)));
       }
-      out.send(new Outgoing(follower.node(), append(prev, hash, pauseNanos, List.of(), now)));
+      Append heartbeat = append(prev, hash, follower.round(), pauseNanos, List.of(), now);
+      out.send(new Outgoing(follower.node(), heartbeat));
     }
   }
 
