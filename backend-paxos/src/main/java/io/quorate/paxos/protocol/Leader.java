@@ -420,13 +420,17 @@ final class Leader {
     for (Peer peer : peers) {
       boolean fit =
           log.configurations().current().staysVoter(peer.node())
-              && isAliveAt(peer, now.monotonicNanos())
-              && !fullDisks.has(peer.node());
-      if (fit && (best == null || peer.through() > best.through())) {
+              && isAliveAt(peer, now.monotonicNanos());
+      if (fit && (best == null || isFitter(peer, best))) {
         best = peer;
       }
     }
     return best;
+  }
+
+  private boolean isFitter(Peer peer, Peer than) {
+    boolean full = fullDisks.has(peer.node());
+    return full == fullDisks.has(than.node()) ? peer.through() > than.through() : !full;
   }
 
   private boolean isAliveAt(Peer peer, long nanos) {

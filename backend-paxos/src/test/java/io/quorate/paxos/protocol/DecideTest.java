@@ -109,4 +109,16 @@ public final class DecideTest {
     f.accepted(N2, waiting);
     assertThat(f.status().commitSlot()).isEqualTo(waiting);
   }
+
+  @Test
+  public void aVoterWithAFullDiskIsTheLastChoiceAsSuccessor() {
+    for (boolean bothFull : new boolean[] {false, true}) {
+      Fixture f = Fixture.ofThree().lead();
+      long last = f.status().lastSlot();
+      f.receive(N2, new Accepted(f.status().epoch(), last, List.of(), 0, true));
+      f.receive(N3, new Accepted(f.status().epoch(), last, List.of(), 0, bothFull));
+      f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(null)));
+      assertThat(f.sentTo(bothFull ? N2 : N3, TakeOver.class)).hasSize(1);
+    }
+  }
 }
