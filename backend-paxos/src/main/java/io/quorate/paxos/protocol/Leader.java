@@ -488,12 +488,11 @@ final class Leader {
       handover.begin(successor.node(), LeadershipTransfer.UNASKED, now, out);
       advanceHandover(out);
     }
-    if (now.monotonicNanos() < heartbeatAtNanos) {
-      return;
-    }
     long heard = quorums.reached(deciding(), voter -> contactOf(voter, now.monotonicNanos()));
     if (silence.isTooLong(heard, heartbeatAtNanos, now)) {
       resignation = "heard no quorum for too long";
+    }
+    if (resignation != null || now.monotonicNanos() < heartbeatAtNanos) {
       return;
     }
     heartbeatAtNanos = now.monotonicNanos() + heartbeatNanos;

@@ -121,4 +121,17 @@ public final class DecideTest {
       assertThat(f.sentTo(bothFull ? N2 : N3, TakeOver.class)).hasSize(1);
     }
   }
+
+  @Test
+  public void aLeaderThatResignsSendsNoLastHeartbeat() {
+    Fixture f = Fixture.ofThree().lead();
+    long durable = f.status().lastSlot();
+    f.propose("stalls on the disk");
+    for (int i = 0; i < 100 && f.status().role() == Role.LEADER; i++) {
+      f.accepted(N2, durable).out().sent.clear();
+      f.tick();
+    }
+    assertThat(f.status().roleReason()).contains("its disk does not answer");
+    assertThat(f.sentTo(N2, Alive.class)).isEmpty();
+  }
 }

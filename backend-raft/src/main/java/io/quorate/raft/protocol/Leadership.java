@@ -360,6 +360,7 @@ final class Leadership {
 
   /** Whether everybody who lives has the whole log, and knows that it is committed. */
   private boolean isSettled(Now now) {
+    heardNanos = now.monotonicNanos();
     if (log.commit() != log.lastSlot()
         || handover.isRunning()
         || !rounds.isServable()
