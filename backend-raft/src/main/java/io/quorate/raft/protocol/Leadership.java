@@ -220,7 +220,7 @@ final class Leadership {
     if (log.lastSlot() - log.commit() >= 2L * config.pipeline().batchesInFlightMax()) {
       out.reject(
           proposal,
-          Refusal.of(RefusalCode.OVERLOADED, "too many batches wait for a majority of disks"));
+          Refusal.of(RefusalCode.OVERLOADED, "too many batches wait for a quorum of disks"));
       return;
     }
     Entry entry =

@@ -505,14 +505,8 @@ final class Primary {
       return;
     }
     NodeId target = wanted == null ? peers.mostSuitable(now) : wanted;
-    if (target == null || !peers.has(target) || !group.votes(target)) {
-      out.adminDone(
-          requestId,
-          Refusal.of(
-              RefusalCode.UNSUPPORTED,
-              target == null
-                  ? "no other member is alive to take over"
-                  : target + " is not another member of the group"));
+    if (target == null || !peers.has(target) || !group.configuration().staysVoter(target)) {
+      LeadershipTransfer.refuse(requestId, wanted, out);
       return;
     }
     beginHandover(target, requestId, now, out);

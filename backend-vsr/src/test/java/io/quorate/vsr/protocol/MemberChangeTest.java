@@ -84,4 +84,12 @@ public final class MemberChangeTest {
     primary.step(new Event.SnapshotChunk(N4, snapshot, 0, new byte[4]));
     assertThat(primary.sentTo(N4, StateChunk.class)).isEmpty();
   }
+
+  @Test
+  void aVoterThatIsLeavingCannotBeNamedAsSuccessor() {
+    Fixture primary = Fixture.serving(1, 2);
+    primary.change(new MemberChange.Remove(N3));
+    long request = primary.persist().acknowledge(N2, 4).handOver(N3);
+    assertThat(primary.out().admins).containsEntry(request, "UNSUPPORTED");
+  }
 }
