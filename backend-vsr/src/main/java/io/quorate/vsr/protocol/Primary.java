@@ -362,7 +362,7 @@ final class Primary {
   void meetMembers(Now now, Effects out) {
     for (Peer peer : peers.all()) {
       if (!group.has(peer.node())) {
-        snapshots.forget(peer.node());
+        snapshots.remove(peer.node());
       }
     }
     for (NodeId newcomer : peers.meet(now)) {

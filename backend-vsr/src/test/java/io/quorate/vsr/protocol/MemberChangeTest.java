@@ -83,6 +83,11 @@ public final class MemberChangeTest {
     primary.persist().acknowledge(N2, 5, 2);
     primary.step(new Event.SnapshotChunk(N4, snapshot, 0, new byte[4]));
     assertThat(primary.sentTo(N4, StateChunk.class)).isEmpty();
+
+    primary.step(new Event.Applied(5));
+    primary.step(new Event.SnapshotSaved(Fixture.snapshotOf(8, 1, 2, 3, 3)));
+    primary.acknowledge(N2, 5, 4).run(50);
+    assertThat(primary.status().firstSlot()).as("no log is kept for it").isEqualTo(5);
   }
 
   @Test

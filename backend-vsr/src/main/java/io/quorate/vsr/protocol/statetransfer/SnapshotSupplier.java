@@ -136,4 +136,10 @@ public final class SnapshotSupplier {
     }
     return pinned;
   }
+
+  /** Keeps no log for a member that was removed. */
+  public void remove(NodeId node) {
+    transfers.remove(node);
+    catchUps.remove(node);
+  }
 }
