@@ -19,17 +19,17 @@ import io.quorate.paxos.protocol.log.PaxosLog;
 /** The acceptor: promises ballots, and accepts what comes in them. */
 final class Acceptor {
   private final PaxosLog log;
-  private final Standing standing;
+  private final SoftState state;
 
-  Acceptor(PaxosLog log, Standing standing) {
+  Acceptor(PaxosLog log, SoftState state) {
     this.log = log;
-    this.standing = standing;
+    this.state = state;
   }
 
   /** Whether it could promise this ballot to this proposer: not if another one has it. */
   boolean isFree(NodeId from, long ballot) {
     return ballot > log.promised()
-        || (ballot == log.promised() && from.equals(log.promisedTo()) && !standing.leads());
+        || (ballot == log.promised() && from.equals(log.promisedTo()) && !state.leads());
   }
 
   /**
@@ -88,7 +88,6 @@ final class Acceptor {
   }
 
   private Accepted accepted(long ballot, long round) {
-    return new Accepted(
-        ballot, log.through(ballot), log.beyond(ballot), round, standing.diskFull());
+    return new Accepted(ballot, log.through(ballot), log.beyond(ballot), round, state.diskFull());
   }
 }

@@ -158,7 +158,7 @@ final class Leader {
   }
 
   private long sizeOf(long slot) {
-    Entry entry = log.view().get(slot);
+    Entry entry = log.window().get(slot);
     return entry == null ? 0 : entry.sizeBytes();
   }
 
@@ -196,7 +196,7 @@ final class Leader {
 
   /** Once to each; who misses it asks for it. Nobody is sent more than it could take up. */
   private void propose(long slot, Effects out) {
-    Entry entry = log.view().get(slot);
+    Entry entry = log.window().get(slot);
     if (entry == null) {
       return; // read back from the disk for those who ask
     }

@@ -7,12 +7,10 @@ import io.quorate.core.log.Memory;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
-import io.quorate.core.protocol.Forgotten;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.RoundEchoes;
-import io.quorate.core.quorum.SnapshotReceiver;
+import io.quorate.core.quorum.SnapshotInstaller;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
@@ -27,9 +25,8 @@ import java.util.List;
  */
 final class Learner {
   private final PaxosLog log;
-  private final Standing standing;
-  private final Compaction compaction;
-  private final SnapshotReceiver receiver;
+  private final SoftState state;
+  private final SnapshotInstaller installer;
   private final RoundEchoes echoes = new RoundEchoes();
   private final long repeatNanos;
   private long ballot;
@@ -40,16 +37,18 @@ final class Learner {
   private long askedFrom;
   private long askedNanos;
 
-  Learner(PaxosLog log, Standing standing, Compaction compaction, long repeatNanos) {
+  Learner(PaxosLog log, SoftState state, long repeatNanos) {
     this.log = log;
-    this.standing = standing;
-    this.compaction = compaction;
+    this.state = state;
     this.repeatNanos = repeatNanos;
-    this.receiver =
-        new SnapshotReceiver(
+    this.installer =
+        new SnapshotInstaller(
             "paxos snapshot",
+            log,
+            state,
             (leader, id, next, out) ->
-                out.send(new Outgoing(leader, new SnapshotAck(log.promised(), id, next))));
+                out.send(new Outgoing(leader, new SnapshotAck(log.promised(), id, next))),
+            this::onInstalled);
   }
 
   /** Everything up to {@code commit} is decided; what of it is here can be applied. */
@@ -67,7 +66,7 @@ final class Learner {
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
       // How long the message was under way is not known, only that it left after our answer.
       long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
-      standing.freshAt(left - message.quorumAgeNanos());
+      state.freshAt(left - message.quorumAgeNanos());
     }
     echoes.echo(message.ballot(), message.round(), now.monotonicNanos());
     if (ballot != message.ballot()) {
@@ -106,52 +105,22 @@ final class Learner {
    */
   void onChunk(NodeId from, SnapshotChunk chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();
-    if (log.contradicts(snapshot.slot(), snapshot.epoch())) {
-      out.standAside(
-          Forgotten.at(snapshot.slot(), log.epochAt(snapshot.slot()), from, "a snapshot"));
-    } else if (hasAlready(snapshot, applied, out)) {
+    if (installer.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), applied, out)) {
       log.release(new Outgoing(from, accepted(snapshot)));
-    } else {
-      receiver.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), out);
     }
   }
 
   private Accepted accepted(SnapshotRef snapshot) {
-    return new Accepted(log.promised(), snapshot.slot(), List.of(), 0, standing.diskFull());
+    return new Accepted(log.promised(), snapshot.slot(), List.of(), 0, state.diskFull());
   }
 
-  private boolean hasAlready(SnapshotRef snapshot, long applied, Effects out) {
-    if (log.faulty().firstFrom(applied + 1) <= snapshot.slot()) {
-      return false; // it is to take the place of what is damaged
+  private void onInstalled(NodeId leader, SnapshotRef snapshot) {
+    if (log.memory() != Memory.PROMISES_LOST) {
+      log.release(new Outgoing(leader, accepted(snapshot)));
     }
-    if (snapshot.slot() > log.commit() && log.matches(snapshot.slot(), snapshot.epoch())) {
-      log.commitTo(snapshot.slot());
-      out.commit(snapshot.slot());
-    }
-    return snapshot.slot() <= log.commit();
   }
 
-  /** A part of a snapshot was written, perhaps the last: then the log begins behind it. */
   void onWritten(Event.SnapshotReceived received, long applied, Now now, Effects out) {
-    NodeId leader = standing.leads() ? null : standing.leader();
-    SnapshotRef snapshot = receiver.onWritten(received, leader, out);
-    if (snapshot == null) {
-      return;
-    }
-    if (!hasAlready(snapshot, applied, out)) {
-      out.trace(new Trace.Noted("paxos snapshot", "the log now begins behind " + snapshot));
-      if (snapshot.slot() > log.commit()) {
-        log.beginBehind(snapshot);
-      }
-      if (snapshot.slot() > log.base().slot()) {
-        log.compactThrough(snapshot); // nothing up to it is needed any more
-      }
-      if (leader != null && log.memory() != Memory.PROMISES_LOST) {
-        log.release(new Outgoing(leader, accepted(snapshot)));
-      }
-      log.flush(now, out);
-      out.install(snapshot);
-    }
-    compaction.offer(snapshot);
+    installer.onWritten(received, applied, now, out);
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.AdminCommand;
@@ -25,6 +24,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.Defects;
 import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.LogRepair;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -68,7 +68,7 @@ public final class PaxosReplica implements ReplicaCore {
   private final PaxosConfig config;
   private final NodeId self;
   private final PaxosLog log;
-  private final Standing standing;
+  private final SoftState state;
   private final Quorums quorums;
   private final AdaptiveTimeout patience;
   private final Proposer proposer;
@@ -77,7 +77,7 @@ public final class PaxosReplica implements ReplicaCore {
   private final Supplier supplier;
   private final Compaction compaction;
   private final Recovery recovery;
-  private final Mender mender;
+  private final LogRepair repair;
   private final ForwardedReads forwardedReads;
   private @Nullable Leader leader;
   private @Nullable Configuration toldMembers;
@@ -96,7 +96,7 @@ public final class PaxosReplica implements ReplicaCore {
             Configuration.ofVoters(seat.members()),
             pipeline.logWindowBytes(),
             pipeline.aheadBytesMax());
-    this.standing = new Standing(self);
+    this.state = new SoftState(self);
     this.quorums = new Quorums(config.acceptQuorum());
     this.patience =
         new AdaptiveTimeout(
@@ -105,13 +105,14 @@ public final class PaxosReplica implements ReplicaCore {
             timing.patienceMax().toNanos(),
             heartbeatNanos);
     long nonce = seat.random().nextLong();
-    this.proposer = new Proposer(config, log, standing, quorums, patience, seat.random(), nonce);
-    this.acceptor = new Acceptor(log, standing);
+    this.proposer = new Proposer(config, log, state, quorums, patience, seat.random(), nonce);
+    this.acceptor = new Acceptor(log, state);
     this.compaction = new Compaction(log);
-    this.learner = new Learner(log, standing, compaction, heartbeatNanos);
-    this.supplier = new Supplier(config, log, compaction);
-    this.recovery = new Recovery(log, standing, nonce, heartbeatNanos);
-    this.mender = new Mender(log, standing, compaction, 2 * heartbeatNanos);
+    this.learner = new Learner(log, state, heartbeatNanos);
+    this.supplier = new Supplier(config, log);
+    this.recovery = new Recovery(log, state, nonce, heartbeatNanos);
+    this.repair =
+        new LogRepair("paxos repair", log, state, new RepairMessages(log), 2 * heartbeatNanos);
     this.forwardedReads =
         new ForwardedReads(
             (to, requestId, out) ->
@@ -127,20 +128,16 @@ public final class PaxosReplica implements ReplicaCore {
       return;
     }
     log.restore(durable);
-    if (haltsAlone(durable.faulty(), out)) {
+    if (!repair.start(durable.faulty(), now, out)) {
       return;
     }
-    mender.wake(now);
     SnapshotRef snapshot = durable.snapshot();
-    if (snapshot != null) {
-      compaction.offer(snapshot);
-    }
     applied = snapshot == null ? 0 : snapshot.slot();
     if (log.commit() > applied) {
       out.commit(log.commit());
     }
     if (!log.memory().isWhole()) {
-      standing.whole(false);
+      state.whole(false);
       out.trace(new Trace.Noted("paxos repair", recovery.reason()));
     }
     proposer.start(now);
@@ -171,21 +168,16 @@ public final class PaxosReplica implements ReplicaCore {
         supplier.onChunkRead(leading == null ? null : leading.of(chunk.to()), chunk, now, out);
       }
       case Event.SnapshotReceived received -> learner.onWritten(received, applied, now, out);
-      case Event.Room room -> standing.diskFull(!room.enough());
+      case Event.Room room -> state.diskFull(!room.enough());
       case Event.Admin admin -> onAdmin(admin, now, out);
       case Event.Disconnected gone -> proposer.onDisconnected(gone.peer(), now);
-      case Event.Damaged damaged -> {
-        if (!haltsAlone(damaged.slots(), out)) {
-          damaged.slots().forEach(log::markFaulty);
-          mender.wake(now);
-        }
-      }
+      case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("Paxos asked nothing of an object store: " + done);
     }
-    mend(now, out);
+    repairLog(now, out);
     if (recovery.completes(out)) {
-      proposer.follow(standing.leader(), "has its memory again", now, out);
+      proposer.follow(state.leader(), "has its memory again", now, out);
     }
     if (proposer.isElected()) {
       lead(now, out);
@@ -195,23 +187,37 @@ public final class PaxosReplica implements ReplicaCore {
     log.evict();
     tellMembers(out);
     Check.that(
-        (leader != null) == standing.leads(),
+        (leader != null) == state.leads(),
         "role %s does not fit: %s",
-        standing.phase(),
-        standing.reason());
+        state.phase(),
+        state.reason());
   }
 
-  /** Halts a replica that nobody can help; whether it did. */
-  private boolean haltsAlone(List<FaultySlot> slots, Effects out) {
-    boolean alone = log.configurations().current().quorumHolds(self::equals);
-    return Defects.haltsAlone(slots, alone, out);
+  /**
+   * Takes repaired entries. One that no replica has intact, and no quorum has had, is skipped by
+   * the next leader.
+   */
+  private void onRepairReply(NodeId from, Mended reply, long unneeded, Now now, Effects out) {
+    repair.onEntries(reply.entries(), now, out);
+    long first = log.faulty().firstFrom(0);
+    if (first > reply.base()) {
+      return;
+    }
+    // The sender has compacted it. If it is not needed, our own next snapshot will cover it.
+    SnapshotRef own = log.snapshot();
+    long needed = log.faulty().firstFrom(unneeded + 1);
+    if (own != null && own.slot() >= first) {
+      log.compactThrough(own);
+    } else if (needed <= reply.base()) {
+      repair.requestSnapshot(from, needed, out);
+    }
   }
 
   /** Asks for what is damaged; a leader that cannot get it lets others lead. */
-  private void mend(Now now, Effects out) {
-    mender.tick(now, out);
+  private void repairLog(Now now, Effects out) {
+    repair.tick(now, out);
     Leader leading = leader;
-    NodeId successor = mender.takeSuccessor();
+    NodeId successor = repair.takeSuccessor();
     if (leading != null && successor != null) {
       leading.yieldTo(successor, now, out);
     }
@@ -237,11 +243,11 @@ public final class PaxosReplica implements ReplicaCore {
   private void onTick(Now now, Effects out) {
     Leader leading = leader;
     if (leading != null) {
-      leading.tick(diskStalled(now), standing.diskFull(), now, out);
+      leading.tick(diskStalled(now), state.diskFull(), now, out);
       return;
     }
     if (now.monotonicNanos() >= forwardedReads.deadlineNanos()) {
-      forwardedReads.tick(standing.leader(), now, out);
+      forwardedReads.tick(state.leader(), now, out);
     }
     if (now.monotonicNanos() >= proposer.deadlineNanos()) {
       proposer.tick(diskStalled(now), now, out);
@@ -249,9 +255,7 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   private boolean diskStalled(Now now) {
-    long oldest = log.oldestWriteNanos();
-    return oldest != Long.MAX_VALUE
-        && now.monotonicNanos() - oldest >= config.timing().diskStallTimeout().toNanos();
+    return log.isStalled(config.timing().diskStallTimeout().toNanos(), now);
   }
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
@@ -279,7 +283,7 @@ public final class PaxosReplica implements ReplicaCore {
       case OfLeader said -> onLeader(from, said, now, out);
       case ToLeader said -> toLeader(from, said, now, out);
       case Mend question -> supplier.lend(from, question, out);
-      case Mended answer -> mender.onMended(from, answer, unneeded(now), now, out);
+      case Mended answer -> onRepairReply(from, answer, unneeded(now), now, out);
       case Recall question -> onRecall(from, question, now, out);
       case Recollection answer -> recovery.onRecollection(from, answer, out);
     }
@@ -293,7 +297,7 @@ public final class PaxosReplica implements ReplicaCore {
     String refusal = againstPromise(from, question, now);
     if (refusal != null) {
       out.trace(new Trace.Noted("paxos no promise", from + " gets none: " + refusal));
-      if (standing.leader() == null && lagsFar(question)) {
+      if (state.leader() == null && lagsFar(question)) {
         // Others may promise it. This replica must lead instead, and would ask too low each time.
         proposer.hear(question.ballot());
       }
@@ -313,12 +317,12 @@ public final class PaxosReplica implements ReplicaCore {
 
   /** Why a proposer gets no promise; null if it gets one. */
   private @Nullable String againstPromise(NodeId from, Prepare question, Now now) {
-    if (standing.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())
+    if (state.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())
         && !question.insists()
-        && !from.equals(standing.leader())) {
+        && !from.equals(state.leader())) {
       return "a leader was heard just now";
     }
-    if (!standing.isWhole()) {
+    if (!state.isWhole()) {
       return "the acceptor may have forgotten what it accepted";
     }
     if (lagsFar(question)) {
@@ -355,7 +359,7 @@ public final class PaxosReplica implements ReplicaCore {
       if (!leading.spares(peer)) {
         supplier.propose(peer, question, now, out);
       }
-    } else if (from.equals(log.promisedTo()) && standing.isWhole()) {
+    } else if (from.equals(log.promisedTo()) && state.isWhole()) {
       // After lost writes, the log may not be the one that the promise described.
       supplier.tell(from, question, out);
     }
@@ -424,7 +428,7 @@ public final class PaxosReplica implements ReplicaCore {
   private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
     Leader leading = leader;
     if (leading == null) {
-      out.reject(submitted.proposal(), Refusal.notLeader(standing.leader()));
+      out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
     } else {
       leading.onSubmitted(submitted.proposal(), now, out);
     }
@@ -442,9 +446,9 @@ public final class PaxosReplica implements ReplicaCore {
       forwardedReads.onRead(
           readId,
           consistency,
-          standing.leader(),
+          state.leader(),
           log.commit(),
-          standing.staleNanos(now.monotonicNanos()),
+          state.staleNanos(now.monotonicNanos()),
           now,
           out);
     }
@@ -462,9 +466,9 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     long pinned = Long.MAX_VALUE;
     for (Peer peer : leading == null ? List.<Peer>of() : leading.peers()) {
-      pinned = Math.min(pinned, peer.pinned(snapshot.slot(), standing.diskFull()));
+      pinned = Math.min(pinned, peer.pinned(snapshot.slot(), state.diskFull()));
     }
-    compaction.compact(snapshot, standing.diskFull(), pinned);
+    compaction.compact(snapshot, state.diskFull(), pinned);
   }
 
   private void onAdmin(Event.Admin admin, Now now, Effects out) {
@@ -479,7 +483,7 @@ public final class PaxosReplica implements ReplicaCore {
           out.adminDone(
               admin.requestId(),
               Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
-      default -> out.adminDone(admin.requestId(), Refusal.notLeader(standing.leader()));
+      default -> out.adminDone(admin.requestId(), Refusal.notLeader(state.leader()));
     }
   }
 
@@ -513,7 +517,7 @@ public final class PaxosReplica implements ReplicaCore {
         leading != null
             ? leading.deadlineNanos()
             : Math.min(proposer.deadlineNanos(), forwardedReads.deadlineNanos());
-    return Math.min(role, mender.deadlineNanos());
+    return Math.min(role, repair.deadlineNanos());
   }
 
   @Override
@@ -530,7 +534,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public LogView log() {
-    return log.view();
+    return log.window();
   }
 
   @Override
@@ -538,11 +542,11 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     return new ReplicaStatus(
         self,
-        standing.role(),
-        standing.phase(),
+        state.role(),
+        state.phase(),
         log.promised(),
-        standing.leader(),
-        standing.isWhole() ? standing.reason() : recovery.reason(),
+        state.leader(),
+        state.isWhole() ? state.reason() : recovery.reason(),
         log.base().slot() + 1,
         log.last(),
         log.durable(),

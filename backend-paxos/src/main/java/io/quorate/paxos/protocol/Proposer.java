@@ -72,7 +72,7 @@ final class Proposer {
 
   private final PaxosConfig config;
   private final PaxosLog log;
-  private final Standing standing;
+  private final SoftState state;
   private final Quorums quorums;
   private final AdaptiveTimeout patience;
   private final RandomGenerator random;
@@ -101,14 +101,14 @@ final class Proposer {
   Proposer(
       PaxosConfig config,
       PaxosLog log,
-      Standing standing,
+      SoftState state,
       Quorums quorums,
       AdaptiveTimeout patience,
       RandomGenerator random,
       long nonce) {
     this.config = config;
     this.log = log;
-    this.standing = standing;
+    this.state = state;
     this.quorums = quorums;
     this.patience = patience;
     this.random = random;
@@ -122,16 +122,16 @@ final class Proposer {
    */
   void start(Now now) {
     if (config.leases().reads()) {
-      standing.contact(now.monotonicNanos());
+      state.contact(now.monotonicNanos());
     }
     restartTimer(now);
-    if (quorums.promised(log.configurations().current(), standing.self()::equals)) {
+    if (quorums.promised(log.configurations().current(), state.self()::equals)) {
       deadlineNanos = now.monotonicNanos();
     }
   }
 
   long deadlineNanos() {
-    return standing.leads() ? Long.MAX_VALUE : Math.min(deadlineNanos, askAgainNanos);
+    return state.leads() ? Long.MAX_VALUE : Math.min(deadlineNanos, askAgainNanos);
   }
 
   /**
@@ -140,7 +140,7 @@ final class Proposer {
    */
   void restartTimer(Now now) {
     long wait = random.nextLong(patience.minNanos(now), patience.maxNanos(now));
-    boolean unfit = standing.diskFull() || !log.faulty().isEmpty(); // let somebody else be first
+    boolean unfit = state.diskFull() || !log.faulty().isEmpty(); // let somebody else be first
     long longer = unfit ? 2 * patience.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(unanswered, attempts) - 1, 0, BACK_OFF_MAX);
     deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
@@ -171,10 +171,10 @@ final class Proposer {
 
   /** Becomes, or stays, an acceptor that asks for nothing. */
   void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
-    boolean busy = standing.leads() || bid != null;
+    boolean busy = state.leads() || bid != null;
     bid = null;
     askAgainNanos = Long.MAX_VALUE;
-    standing.become(Role.FOLLOWER, leader, log.promised(), why, out);
+    state.become(Role.FOLLOWER, leader, log.promised(), why, out);
     if (busy || deadlineNanos <= now.monotonicNanos()) {
       restartTimer(now);
     }
@@ -182,7 +182,7 @@ final class Proposer {
 
   /** The leader of the present ballot spoke. */
   void hearLeader(NodeId from, Now now, Effects out) {
-    if (!from.equals(standing.leader()) || standing.role() == Role.CANDIDATE) {
+    if (!from.equals(state.leader()) || state.role() == Role.CANDIDATE) {
       follow(from, "heard the leader of ballot " + log.promised(), now, out);
       followsSinceNanos = now.monotonicNanos();
     }
@@ -194,7 +194,7 @@ final class Proposer {
     unanswered = 0;
     attempts = 0;
     gaveWay = false;
-    standing.contact(now.monotonicNanos());
+    state.contact(now.monotonicNanos());
     restartTimer(now);
   }
 
@@ -205,11 +205,11 @@ final class Proposer {
    */
   void onDisconnected(NodeId peer, Now now) {
     long nowNanos = now.monotonicNanos();
-    if (standing.role() == Role.FOLLOWER
-        && peer.equals(standing.leader())
+    if (state.role() == Role.FOLLOWER
+        && peer.equals(state.leader())
         && !config.leases().reads()
         && nowNanos - followsSinceNanos >= config.timing().electionTimeoutMax().toNanos()) {
-      standing.missLeader();
+      state.missLeader();
       deadlineNanos = nowNanos;
     }
   }
@@ -230,9 +230,9 @@ final class Proposer {
 
   private void onTimeout(boolean diskStalled, Now now, Effects out) {
     if (bid == null
-        && standing.leader() != null
+        && state.leader() != null
         && patience.overslept(deadlineNanos, now)
-        && standing.heardLeaderWithin(patience.mostNanos(), now.monotonicNanos())) {
+        && state.heardLeaderWithin(patience.mostNanos(), now.monotonicNanos())) {
       deadlineNanos = now.monotonicNanos() + heartbeatNanos; // it may have spoken meanwhile
       return;
     }
@@ -245,20 +245,20 @@ final class Proposer {
     }
     if (mayBid(diskStalled, out)) {
       bid(false, now, out);
-    } else if (standing.leader() != null || open != null) {
+    } else if (state.leader() != null || open != null) {
       follow(null, "heard no leader for too long", now, out);
     }
   }
 
   private boolean mayBid(boolean diskStalled, Effects out) {
     String why = null;
-    if (!standing.isWhole()) {
+    if (!state.isWhole()) {
       why = "it has forgotten what it told the others";
     } else if (log.membersUnread()) {
       why = "an entry of its log that names the voters is damaged";
     } else if (diskStalled) {
       why = "its disk does not answer";
-    } else if (!log.configurations().current().isVoter(standing.self())) {
+    } else if (!log.configurations().current().isVoter(state.self())) {
       why = "it is not a voter";
     }
     if (why != null) {
@@ -296,7 +296,7 @@ final class Proposer {
     bid = next;
     highestRequested = ballot;
     nameVoters(next);
-    standing.become(
+    state.become(
         Role.CANDIDATE,
         null,
         log.promised(),
@@ -325,7 +325,7 @@ final class Proposer {
       return false;
     }
     return question.last() == log.last()
-        ? standing.self().compareTo(from) < 0
+        ? state.self().compareTo(from) < 0
         : question.last() < log.last();
   }
 
@@ -426,7 +426,7 @@ final class Proposer {
         break; // a no-op takes its place
       }
     }
-    if (!membersAfter(kept, values).isVoter(standing.self())) {
+    if (!membersAfter(kept, values).isVoter(state.self())) {
       follow(null, "has learned that it is not a voter any more", now, out);
     } else if (knowsAllVoters(open, values)) {
       take(open, latest, values, now, out);
@@ -551,7 +551,7 @@ final class Proposer {
               Promise promise = open.promises.get(node);
               boolean has =
                   promise == null
-                      ? !node.equals(standing.self()) || log.matches(vote.slot(), vote.epoch())
+                      ? !node.equals(state.self()) || log.matches(vote.slot(), vote.epoch())
                       : promise.votes().stream().anyMatch(each -> isSame(each, vote));
               return has ? 1 : 0;
             })
@@ -563,9 +563,9 @@ final class Proposer {
     for (Configuration members : open.deciding) {
       enough &=
           quorums.promised(
-              members, node -> node.equals(standing.self()) || open.promises.containsKey(node));
+              members, node -> node.equals(state.self()) || open.promises.containsKey(node));
       for (NodeId voter : members.voters()) {
-        if (!voter.equals(standing.self()) && open.asked.add(voter)) {
+        if (!voter.equals(state.self()) && open.asked.add(voter)) {
           out.send(
               new Outgoing(
                   voter,
@@ -593,7 +593,7 @@ final class Proposer {
   /** Makes the log what the ballot proposes, and promises itself the ballot, in one write. */
   private void take(
       Bid open, TreeMap<Long, Vote> latest, TreeMap<Long, Entry> values, Now now, Effects out) {
-    log.promise(open.ballot, standing.self());
+    log.promise(open.ballot, state.self());
     open.taken = true;
     long last = latest.isEmpty() ? log.commit() : latest.lastKey();
     for (long slot = log.commit() + 1; slot <= last; slot++) {
@@ -642,7 +642,7 @@ final class Proposer {
     attempts = 0;
     bid = null;
     askAgainNanos = Long.MAX_VALUE;
-    standing.become(
-        Role.LEADER, standing.self(), log.promised(), "a quorum has promised its ballot", out);
+    state.become(
+        Role.LEADER, state.self(), log.promised(), "a quorum has promised its ballot", out);
   }
 }

@@ -28,7 +28,7 @@ import java.util.TreeSet;
  */
 final class Recovery {
   private final PaxosLog log;
-  private final Standing standing;
+  private final SoftState state;
   private final long nonce;
   private final long repeatNanos;
 
@@ -47,9 +47,9 @@ final class Recovery {
    *
    * @param nonce random, so that answers from before this start do not fit
    */
-  Recovery(PaxosLog log, Standing standing, long nonce, long repeatNanos) {
+  Recovery(PaxosLog log, SoftState state, long nonce, long repeatNanos) {
     this.log = log;
-    this.standing = standing;
+    this.state = state;
     this.nonce = nonce;
     this.repeatNanos = repeatNanos;
   }
@@ -70,14 +70,14 @@ final class Recovery {
         silent.add(member.node());
       }
     }
-    silent.remove(standing.self());
+    silent.remove(state.self());
     silent.removeAll(confirmed);
     return isMute() ? silent : List.of();
   }
 
   /** The leader spoke: asks it, and whoever else must be heard. */
   void onLeader(NodeId leader, Now now, Effects out) {
-    if (standing.isWhole() || now.monotonicNanos() < askAtNanos) {
+    if (state.isWhole() || now.monotonicNanos() < askAtNanos) {
       return;
     }
     askAtNanos = now.monotonicNanos() + repeatNanos;
@@ -93,7 +93,7 @@ final class Recovery {
   /** Another member answers. */
   void onRecollection(NodeId from, Recollection answer, Effects out) {
     long round = answer.nonce() - nonce; // how many had answered when the Recall was sent
-    if (standing.isWhole() || round < 0 || round > answered.size()) {
+    if (state.isWhole() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked"));
       return;
     }
@@ -114,7 +114,7 @@ final class Recovery {
 
   /** Whether the replica has just become trustworthy. */
   boolean completes(Effects out) {
-    if (standing.isWhole()
+    if (state.isWhole()
         || goalBallot == 0
         || goalBallot != log.promised()
         || Math.min(log.through(goalBallot), log.durable()) < goal
@@ -122,7 +122,7 @@ final class Recovery {
       return false;
     }
     log.remember(Memory.WHOLE);
-    standing.whole(true);
+    state.whole(true);
     out.trace(new Trace.Noted("paxos repair", "has the leader's log up to slot " + goal));
     return true;
   }

@@ -42,20 +42,18 @@ final class Supplier {
 
   private final PaxosConfig config;
   private final PaxosLog log;
-  private final Compaction compaction;
   private final TreeMap<Long, Asked> loads = new TreeMap<>();
   private long lastLoadId;
 
-  Supplier(PaxosConfig config, PaxosLog log, Compaction compaction) {
+  Supplier(PaxosConfig config, PaxosLog log) {
     this.config = config;
     this.log = log;
-    this.compaction = compaction;
   }
 
   /** An acceptor that has promised the ballot tells its proposer what it has accepted. */
   void tell(NodeId proposer, Fetch question, Effects out) {
     long from = question.from();
-    if (from <= log.last() && from < log.view().firstSlot()) {
+    if (from <= log.last() && from < log.window().firstSlot()) {
       load(proposer, question, out);
       return;
     }
@@ -86,26 +84,15 @@ final class Supplier {
     if (from > log.last()) {
       return;
     }
-    if (from < log.view().firstSlot()) {
+    if (from < log.window().firstSlot()) {
       load(peer.node(), question, out);
       return;
     }
     propose(peer.node(), dense(from, Math.min(question.through(), log.last())), out);
   }
 
-  /** Entries of the log that are in memory, as many as fit into a message. */
   private List<Entry> dense(long from, long through) {
-    List<Entry> entries = new ArrayList<>();
-    long bytes = 0;
-    for (long slot = from; slot <= through; slot++) {
-      Entry entry = log.view().get(slot);
-      bytes += entry == null ? 0 : entry.sizeBytes();
-      if (entry == null || (!entries.isEmpty() && bytes > config.pipeline().acceptBytesMax())) {
-        break;
-      }
-      entries.add(entry);
-    }
-    return entries;
+    return log.read(from, through, config.pipeline().acceptBytesMax());
   }
 
   private void propose(NodeId to, List<Entry> entries, Effects out) {
@@ -117,7 +104,7 @@ final class Supplier {
 
   private void load(NodeId by, Fetch question, Effects out) {
     long sound = log.faulty().firstFrom(question.from()) - 1;
-    long through = Math.min(Math.min(question.through(), sound), log.view().firstSlot() - 1);
+    long through = Math.min(Math.min(question.through(), sound), log.window().firstSlot() - 1);
     load(new Asked(by, question.ballot(), false, log.commit()), question.from(), through, out);
   }
 
@@ -177,14 +164,14 @@ final class Supplier {
 
   /** What a follower has yet to apply is damaged there, and gone elsewhere. */
   void onSnapshotWanted(Peer peer, long slot, Now now, Effects out) {
-    SnapshotRef newest = compaction.newest();
+    SnapshotRef newest = log.snapshot();
     if (peer.transfer() == null && newest != null && newest.slot() >= slot) {
       sendSnapshot(peer, now, out);
     }
   }
 
   private void sendSnapshot(Peer peer, Now now, Effects out) {
-    SnapshotRef newest = compaction.newest();
+    SnapshotRef newest = log.snapshot();
     if (newest != null) {
       out.trace(new Trace.Noted("paxos snapshot", peer.node() + " is sent " + newest));
       peer.transfer(
@@ -207,7 +194,7 @@ final class Supplier {
                       log.promised(), chunk.snapshot(), chunk.offset(), chunk.bytes())));
       case GONE -> {
         peer.transfer(null);
-        if (!chunk.snapshot().equals(compaction.newest())) {
+        if (!chunk.snapshot().equals(log.snapshot())) {
           sendSnapshot(peer, now, out);
         }
       }

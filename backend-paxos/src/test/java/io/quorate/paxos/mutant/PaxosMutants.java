@@ -48,8 +48,8 @@ final class PaxosMutants {
     return mutant(
         "promise a ballot to two proposers (rule: One proposer a ballot)",
         PROTOCOL + "Acceptor",
-        "from.equals(log.promisedTo()) && !standing.leads()",
-        "!standing.leads()");
+        "from.equals(log.promisedTo()) && !state.leads()",
+        "!state.leads()");
   }
 
   /** A restart takes back what was accepted beyond a gap. */
@@ -121,7 +121,7 @@ final class PaxosMutants {
     return mutant(
         "promise without memory (rule: Promise only with a whole memory)",
         REPLICA,
-        "if (!standing.isWhole()) {\n      return \"the acceptor",
+        "if (!state.isWhole()) {\n      return \"the acceptor",
         "if (false) {\n      return \"the acceptor");
   }
 
@@ -166,7 +166,7 @@ final class PaxosMutants {
     return mutant(
         "forget a lease in a restart (rule: Outwait a lease before promising)",
         PROPOSER,
-        "standing.contact(now.monotonicNanos());\n    }\n    restartTimer",
+        "state.contact(now.monotonicNanos());\n    }\n    restartTimer",
         "}\n    restartTimer");
   }
 
@@ -288,7 +288,7 @@ final class PaxosMutants {
     return mutant(
         "answer a Fetch after a lost tail (rule: Distrust the log after lost writes)",
         REPLICA,
-        "from.equals(log.promisedTo()) && standing.isWhole()",
+        "from.equals(log.promisedTo()) && state.isWhole()",
         "from.equals(log.promisedTo())");
   }
 

@@ -4,7 +4,6 @@ package io.quorate.raft.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.check.Check;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
@@ -39,7 +38,6 @@ import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import io.quorate.raft.protocol.log.RaftLog;
 import io.quorate.raft.protocol.replication.Progress;
 import io.quorate.raft.protocol.replication.Replicator;
-import io.quorate.raft.protocol.snapshot.Compaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -91,7 +89,7 @@ final class Leadership {
 
     @Override
     public long lastSlot() {
-      return log.lastSlot();
+      return log.last();
     }
 
     @Override
@@ -111,7 +109,6 @@ final class Leadership {
   Leadership(
       RaftConfig config,
       RaftLog log,
-      Compaction snapshots,
       AdaptiveTimeout patience,
       NodeId self,
       List<NodeId> voted,
@@ -124,7 +121,7 @@ final class Leadership {
     this.self = self;
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
     this.patienceNanos = config.timing().electionTimeoutMax().toNanos();
-    for (long slot = log.commit() + 1; slot <= log.lastSlot(); slot++) {
+    for (long slot = log.commit() + 1; slot <= log.last(); slot++) {
       uncommittedBytes += sizeOf(slot);
     }
     this.rounds =
@@ -139,12 +136,11 @@ final class Leadership {
             heartbeatNanos,
             now);
     this.handover = new LeadershipTransfer("raft §3.10 transfer", patienceNanos);
-    this.replicator =
-        new Replicator(config, log, snapshots, rounds, fullDisks, self, lastLoadId, now);
+    this.replicator = new Replicator(config, log, rounds, fullDisks, self, lastLoadId, now);
     replicator.expectAgreement(voted);
     this.members = new MembershipChange(new Ground(), 2L * config.pipeline().batchesInFlightMax());
     this.heardNanos = now.monotonicNanos();
-    this.firstSlotOfTerm = log.lastSlot() + 1;
+    this.firstSlotOfTerm = log.last() + 1;
     appendControl(EntryKind.TAKEOVER, new byte[0], now);
     if (!log.configurations().isRecorded()) {
       appendControl(EntryKind.CONFIGURATION, configuration().encode(), now);
@@ -154,15 +150,7 @@ final class Leadership {
   }
 
   private void appendControl(EntryKind kind, byte[] body, Now now) {
-    append(
-        Entry.control(
-            kind,
-            log.lastSlot() + 1,
-            log.term(),
-            log.nextIndex(),
-            consensusTime(now),
-            log.lastHash(),
-            body));
+    append(log.seal(kind, body, consensusTime(now)));
   }
 
   private Configuration configuration() {
@@ -179,7 +167,7 @@ final class Leadership {
   }
 
   private long sizeOf(long slot) {
-    Entry entry = log.view().get(slot);
+    Entry entry = log.window().get(slot);
     return entry == null ? 0 : entry.sizeBytes();
   }
 
@@ -206,7 +194,7 @@ final class Leadership {
   /** Whether proposals had better wait. */
   boolean saturated() {
     return handover.isRunning()
-        || log.lastSlot() - log.commit() >= config.pipeline().batchesInFlightMax()
+        || log.last() - log.commit() >= config.pipeline().batchesInFlightMax()
         || uncommittedBytes >= config.pipeline().uncommittedBytesMax();
   }
 
@@ -217,20 +205,13 @@ final class Leadership {
       out.reject(proposal, refused);
       return;
     }
-    if (log.lastSlot() - log.commit() >= 2L * config.pipeline().batchesInFlightMax()) {
+    if (log.last() - log.commit() >= 2L * config.pipeline().batchesInFlightMax()) {
       out.reject(
           proposal,
           Refusal.of(RefusalCode.OVERLOADED, "too many batches wait for a quorum of disks"));
       return;
     }
-    Entry entry =
-        proposal.seal(
-            log.lastSlot() + 1, log.term(), log.nextIndex(), consensusTime(now), log.lastHash());
-    Check.that(
-        entry.slot() == log.lastSlot() + 1 && entry.epoch() == log.term(),
-        "sealed as slot %s of term %s",
-        entry.slot(),
-        entry.epoch());
+    Entry entry = log.seal(proposal, consensusTime(now));
     append(entry);
     out.proposed(proposal, entry);
     replicator.replicate(now, out);
@@ -361,7 +342,7 @@ final class Leadership {
   /** Whether everybody who lives has the whole log, and knows that it is committed. */
   private boolean isSettled(Now now) {
     heardNanos = now.monotonicNanos();
-    if (log.commit() != log.lastSlot()
+    if (log.commit() != log.last()
         || handover.isRunning()
         || !rounds.isServable()
         || rounds.wantsRound()
@@ -370,7 +351,7 @@ final class Leadership {
       return false;
     }
     for (Progress follower : replicator.followers()) {
-      boolean current = follower.match() == log.lastSlot() && follower.round() == rounds.round();
+      boolean current = follower.match() == log.last() && follower.round() == rounds.round();
       if (!current && isAlive(follower, now)) {
         return false;
       }
@@ -410,8 +391,7 @@ final class Leadership {
     out.trace(
         new Trace.Noted(
             "raft repair", follower.node() + " may have lost the end of its log, is fed anew"));
-    out.send(
-        new Outgoing(follower.node(), new RepairGoal(log.term(), query.nonce(), log.lastSlot())));
+    out.send(new Outgoing(follower.node(), new RepairGoal(log.term(), query.nonce(), log.last())));
   }
 
   void onSnapshotWanted(Progress follower, SnapshotWanted wanted, Now now, Effects out) {
@@ -502,7 +482,7 @@ final class Leadership {
   private void advanceHandover(Effects out) {
     NodeId awaited = handover.awaited();
     Progress target = awaited == null ? null : replicator.of(awaited);
-    if (target != null && target.match() == log.lastSlot()) {
+    if (target != null && target.match() == log.last()) {
       handover.tell();
       rounds.forfeitLease();
       out.send(new Outgoing(target.node(), new TimeoutNow(log.term())));

@@ -24,6 +24,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.Defects;
 import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RoundEchoes;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage;
@@ -52,10 +53,10 @@ import io.quorate.raft.protocol.election.Elections;
 import io.quorate.raft.protocol.election.Phase;
 import io.quorate.raft.protocol.election.SoftState;
 import io.quorate.raft.protocol.log.RaftLog;
+import io.quorate.raft.protocol.repair.EntryRepair;
+import io.quorate.raft.protocol.repair.EntrySupplier;
 import io.quorate.raft.protocol.replication.AppendHandler;
 import io.quorate.raft.protocol.replication.Progress;
-import io.quorate.raft.protocol.snapshot.Compaction;
-import io.quorate.raft.protocol.snapshot.SnapshotIntake;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,11 @@ public final class RaftReplica implements ReplicaCore {
   private final AppendHandler appends;
   private final ForwardedReads forwardedReads;
   private final RoundEchoes echoes = new RoundEchoes();
-  private final Compaction compaction;
-  private final SnapshotIntake intake;
+  private final Snapshots snapshots;
   private final HeadRepair headRepair;
-  private final Damage damage;
-  private final long diskStallNanos;
+  private final LogRepair repair;
+  private final EntryRepair entryRepair;
+  private final EntrySupplier supplier;
   private final long liveNanos;
 
   private @Nullable Leadership leadership;
@@ -112,28 +113,29 @@ public final class RaftReplica implements ReplicaCore {
             timing.electionTimeoutMax().toNanos(),
             config.timing().heartbeatInterval().toNanos(),
             seat.random().nextLong() >>> 2);
-    this.compaction = new Compaction(log, config.snapshots());
-    this.intake = new SnapshotIntake(log, state, compaction);
+    this.snapshots = new Snapshots(config.snapshots(), log, state);
     long nonce = seat.random().nextLong();
     this.elections = new Elections(config, log, state, patience, seat.random(), nonce);
     this.headRepair = new HeadRepair(log, state, nonce, timing.heartbeatInterval().toNanos());
-    this.damage = new Damage(config, log, state, compaction);
-    this.diskStallNanos = config.timing().diskStallTimeout().toNanos();
+    this.repair =
+        new LogRepair(
+            "raft repair",
+            log,
+            state,
+            new EntryRepair.Messages(log),
+            2 * timing.heartbeatInterval().toNanos());
+    this.entryRepair = new EntryRepair(log, state, repair);
+    this.supplier = new EntrySupplier(log, state, config.pipeline().appendBytesMax());
   }
 
   @Override
   public void restore(DurableState durable, Now now, Effects out) {
-    SnapshotRef snapshot = durable.snapshot();
     if (Defects.haltsWithoutSnapshot(durable, out)) {
       return;
     }
     log.restore(durable);
-    if (damage.haltsAlone(durable.faulty(), out)) {
+    if (!repair.start(durable.faulty(), now, out)) {
       return;
-    }
-    damage.begin(now);
-    if (snapshot != null) {
-      compaction.offer(snapshot);
     }
     applied = log.commit();
     if (!log.memory().isWhole()) {
@@ -159,19 +161,19 @@ public final class RaftReplica implements ReplicaCore {
       case Event.Submitted submitted -> onSubmitted(submitted, now, out);
       case Event.ReadRequested read -> onRead(read.readId(), read.consistency(), now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
-      case Event.Damaged damaged -> damage.onDamaged(damaged.slots(), now, out);
+      case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.Loaded loaded -> onLoaded(loaded, now, out);
       case Event.Applied done -> onApplied(done.slot());
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot(), now, out);
       case Event.SnapshotChunk chunk -> onChunkRead(chunk, now, out);
-      case Event.SnapshotReceived received -> intake.onWritten(received, applied, now, out);
+      case Event.SnapshotReceived received -> snapshots.onWritten(received, applied, now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("Raft asked nothing of an object store: " + done);
       case Event.Room room -> state.diskFull(!room.enough());
       case Event.Admin admin -> onAdmin(admin, now, out);
       case Event.Disconnected gone -> elections.onDisconnected(gone.peer(), now);
     }
-    mend(now, out);
+    repairLog(now, out);
     resignIfDue(now, out);
     log.flush(now, out);
     log.evict();
@@ -208,19 +210,19 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /** Asks for what is damaged; a leader that cannot get it lets others lead. */
-  private void mend(Now now, Effects out) {
-    if (damage.deadlineNanos() <= now.monotonicNanos()) {
-      damage.tick(nextLoadId(), now, out);
+  private void repairLog(Now now, Effects out) {
+    if (repair.deadlineNanos() <= now.monotonicNanos()) {
+      entryRepair.tick(nextLoadId(), now, out);
     }
     Leadership leading = leadership;
-    NodeId successor = damage.takeSuccessor();
-    if (damage.mustDiscard()) {
+    NodeId successor = repair.takeSuccessor();
+    if (entryRepair.mustDiscard()) {
       if (leading != null) {
         endLeadership(out);
         elections.follow(null, "an entry of its log is damaged, nobody else has it", now, out);
       }
       log.flush(now, out); // a truncation is a write of its own
-      damage.discard(out);
+      entryRepair.discard(out);
     } else if (leading != null && successor != null) {
       leading.yieldTo(successor, now, out);
     }
@@ -249,8 +251,7 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private boolean diskStalled(Now now) {
-    long oldest = log.oldestWriteNanos();
-    return oldest != Long.MAX_VALUE && now.monotonicNanos() - oldest >= diskStallNanos;
+    return log.isStalled(config.timing().diskStallTimeout().toNanos(), now);
   }
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
@@ -357,8 +358,8 @@ public final class RaftReplica implements ReplicaCore {
       case StaleTerm notice ->
           out.trace(new Trace.Ignored(from, notice.name(), "that term is known by now"));
       case ToLeader told -> toLeader(from, told, now, out);
-      case FetchEntries ask -> damage.onFetch(from, ask, nextLoadId(), out);
-      case FetchReply reply -> damage.onReply(from, reply, unneeded(now), now, out);
+      case FetchEntries ask -> supplier.onFetch(from, ask, nextLoadId(), out);
+      case FetchReply reply -> entryRepair.onReply(from, reply, unneeded(now), now, out);
       case TermQuery question -> throw new AssertionError("answered before terms are compared");
       case TermReply reply -> {
         headRepair.onTerm(from, reply, out);
@@ -461,8 +462,9 @@ public final class RaftReplica implements ReplicaCore {
 
   private void onLoaded(Event.Loaded loaded, Now now, Effects out) {
     Leadership leading = leadership;
-    if (compaction.onLoaded(loaded.loadId(), loaded.entries())
-        || damage.onLoaded(loaded.loadId(), loaded.entries(), out)) {
+    if (snapshots.onLoaded(loaded.loadId(), loaded.entries())
+        || entryRepair.onLoaded(loaded.loadId(), loaded.entries())
+        || supplier.onLoaded(loaded.loadId(), loaded.entries(), out)) {
       return;
     }
     if (leading == null
@@ -477,7 +479,7 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private void onSnapshotSaved(SnapshotRef snapshot, Now now, Effects out) {
-    compaction.offer(snapshot);
+    log.offer(snapshot);
     Leadership leading = leadership;
     long have = log.commit();
     long pinned = Long.MAX_VALUE;
@@ -486,7 +488,7 @@ public final class RaftReplica implements ReplicaCore {
       pinned =
           leading.replicator().pinnedBySnapshots(snapshot.slot(), state.diskFull(), liveNanos, now);
     }
-    compaction.compact(state.diskFull(), have, pinned, nextLoadId(), out);
+    snapshots.compact(have, pinned, nextLoadId(), out);
   }
 
   private long nextLoadId() {
@@ -506,7 +508,7 @@ public final class RaftReplica implements ReplicaCore {
   /** Takes part of a snapshot (§7), unless the log has what it holds. */
   private void onSnapshotChunk(NodeId from, SnapshotChunk chunk, Now now, Effects out) {
     elections.hearLeader(from, now, out);
-    if (intake.onChunk(from, chunk, applied, out)) {
+    if (snapshots.onChunk(from, chunk, applied, out)) {
       headRepair.onLeader(from, chunk.snapshot().slot(), now, out);
     }
   }
@@ -540,8 +542,7 @@ public final class RaftReplica implements ReplicaCore {
   private void lead(Now now, Effects out) {
     List<NodeId> voted = elections.lead(out);
     forwardedReads.refuseAll(out);
-    leadership =
-        new Leadership(config, log, compaction, patience, self, voted, lastLoadId, now, out);
+    leadership = new Leadership(config, log, patience, self, voted, lastLoadId, now, out);
   }
 
   private void endLeadership(Effects out) {
@@ -570,7 +571,7 @@ public final class RaftReplica implements ReplicaCore {
         leading != null
             ? leading.deadlineNanos()
             : Math.min(elections.deadlineNanos(), forwardedReads.deadlineNanos());
-    return Math.min(role, damage.deadlineNanos());
+    return Math.min(role, repair.deadlineNanos());
   }
 
   @Override
@@ -587,7 +588,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public LogView log() {
-    return log.view();
+    return log.window();
   }
 
   @Override

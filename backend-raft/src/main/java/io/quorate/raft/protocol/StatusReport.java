@@ -25,7 +25,7 @@ record StatusReport(RaftLog log, SoftState state, AdaptiveTimeout patience) {
         state.leader(),
         reason,
         log.base().slot() + 1,
-        log.lastSlot(),
+        log.last(),
         log.durable(),
         log.commit(),
         leading == null ? List.of() : leading.peers(now.monotonicNanos()),

@@ -76,7 +76,7 @@ final class RefinementTest extends RefinementSuite {
                 .replace(
                     "io.quorate.raft.protocol.Leadership",
                     "follower == null ? log.durable()",
-                    "follower == null ? log.lastSlot()"),
+                    "follower == null ? log.last()"),
             "to AdvanceCommit"),
         arguments(
             SourceMutant.named("count entries of earlier terms")

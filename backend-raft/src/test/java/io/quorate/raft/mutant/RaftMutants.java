@@ -16,7 +16,7 @@ final class RaftMutants {
   private static final String CONFIGURATION = "io.quorate.core.group.Configuration";
   private static final String ENTRIES = "io.quorate.core.quorum.EntryLog";
   private static final String LOG = "io.quorate.raft.protocol.log.RaftLog";
-  private static final String LENDER = "io.quorate.raft.protocol.repair.EntryLender";
+  private static final String LENDER = "io.quorate.raft.protocol.repair.EntrySupplier";
   private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
@@ -109,7 +109,7 @@ final class RaftMutants {
         .replace(
             APPENDS,
             "Math.min(message.commit(), through)",
-            "Math.min(message.commit(), log.lastSlot())");
+            "Math.min(message.commit(), log.last())");
   }
 
   /** Paper, §5.3: the largest value that a majority has reached is one too large. */
@@ -129,7 +129,7 @@ final class RaftMutants {
             "    return news;\n",
             """
                 Entry last = entries.isEmpty() ? null : entries.get(entries.size() - 1);
-                if (last != null && !news && last.slot() < log.lastSlot()
+                if (last != null && !news && last.slot() < log.last()
                     && last.slot() > log.base().slot()) {
                   log.truncateFrom(last.slot() + 1, last.hash());
                   news = true;

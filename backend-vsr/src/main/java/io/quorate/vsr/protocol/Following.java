@@ -24,8 +24,8 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.normal.Backup;
 import io.quorate.vsr.protocol.recovery.HeadRecovery;
 import io.quorate.vsr.protocol.statetransfer.Checkpoints;
-import io.quorate.vsr.protocol.statetransfer.Mender;
 import io.quorate.vsr.protocol.statetransfer.Missing;
+import io.quorate.vsr.protocol.statetransfer.OpRepair;
 import io.quorate.vsr.protocol.statetransfer.SnapshotIntake;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 import io.quorate.vsr.protocol.viewchange.Status;
@@ -45,7 +45,7 @@ final class Following {
   private final Backup backup;
   private final Checkpoints checkpoints;
   private final HeadRecovery recovery;
-  private final Mender mender;
+  private final OpRepair repair;
   private final SnapshotIntake intake;
 
   private @Nullable LogShape awaited;
@@ -59,7 +59,7 @@ final class Following {
       Missing missing,
       Checkpoints checkpoints,
       HeadRecovery recovery,
-      Mender mender) {
+      OpRepair repair) {
     this.log = log;
     this.group = group;
     this.state = state;
@@ -68,7 +68,7 @@ final class Following {
     this.backup = new Backup(log, missing, state);
     this.checkpoints = checkpoints;
     this.recovery = recovery;
-    this.mender = mender;
+    this.repair = repair;
     this.intake = new SnapshotIntake(log);
   }
 
@@ -170,7 +170,7 @@ final class Following {
 
   /** Ops that were asked for. */
   void onPrepares(NodeId from, Prepares prepares, Now now, Effects out) {
-    boolean mended = mender.take(prepares.entries(), now);
+    boolean mended = repair.take(prepares.entries(), now);
     if (viewChange.completing()) {
       if (missing.takeNamed(prepares.entries())) {
         missing.answered(now);

@@ -160,9 +160,7 @@ final class Primary {
   /** An op of the protocol itself, without commands. */
   private void prepareControl(EntryKind kind, byte[] payload, Now now, Effects out) {
     long time = clock.stamp(log.timeFloorNanos(), now);
-    long op = log.last() + 1;
-    prepare(
-        Entry.control(kind, op, log.view(), log.nextIndex(), time, log.lastHash(), payload), out);
+    prepare(log.seal(kind, payload, time), out);
     advanceCommit(now, out);
   }
 
@@ -219,13 +217,7 @@ final class Primary {
           Refusal.of(RefusalCode.OVERLOADED, "too many batches wait for a quorum of disks"));
       return;
     }
-    Entry entry =
-        proposal.seal(
-            log.last() + 1,
-            log.view(),
-            log.nextIndex(),
-            clock.stamp(log.timeFloorNanos(), now),
-            log.lastHash());
+    Entry entry = log.seal(proposal, clock.stamp(log.timeFloorNanos(), now));
     out.proposed(proposal, entry);
     prepare(entry, out);
   }

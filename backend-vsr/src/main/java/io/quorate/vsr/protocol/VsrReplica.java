@@ -24,6 +24,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.Defects;
 import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.LoadIds;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
@@ -47,13 +48,12 @@ import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
 import io.quorate.vsr.protocol.group.Group;
 import io.quorate.vsr.protocol.group.Quorums;
-import io.quorate.vsr.protocol.log.Loads;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.recovery.Amnesia;
 import io.quorate.vsr.protocol.recovery.HeadRecovery;
 import io.quorate.vsr.protocol.statetransfer.Checkpoints;
-import io.quorate.vsr.protocol.statetransfer.Mender;
 import io.quorate.vsr.protocol.statetransfer.Missing;
+import io.quorate.vsr.protocol.statetransfer.OpRepair;
 import io.quorate.vsr.protocol.statetransfer.Supplier;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 import io.quorate.vsr.protocol.viewchange.Status;
@@ -73,7 +73,7 @@ public final class VsrReplica implements ReplicaCore {
   private final NodeId self;
   private final Group group;
   private final VsrLog log;
-  private final GroupNews news;
+  private final Reconfiguration reconfiguration;
   private final SoftState state;
   private final AdaptiveTimeout patience;
   private final ViewChange viewChange;
@@ -83,10 +83,9 @@ public final class VsrReplica implements ReplicaCore {
   private final Checkpoints checkpoints;
   private final HeadRecovery recovery;
   private final Amnesia amnesia;
-  private final Mender mender;
+  private final OpRepair repair;
   private final ForwardedReads reads;
-  private final Loads loads = new Loads();
-  private final long diskStallNanos;
+  private final LoadIds loads = new LoadIds();
 
   private @Nullable Primary primary;
   private @Nullable NodeId askedLast;
@@ -110,7 +109,7 @@ public final class VsrReplica implements ReplicaCore {
                     config.safeguards().viewChangeQuorum()));
     long heartbeatNanos = config.timing().heartbeatInterval().toNanos();
     this.log = new VsrLog(founders, config.pipeline().logWindowBytes());
-    this.news = new GroupNews(log, group);
+    this.reconfiguration = new Reconfiguration(log, group);
     this.state = new SoftState(self);
     this.patience =
         new AdaptiveTimeout(
@@ -125,9 +124,9 @@ public final class VsrReplica implements ReplicaCore {
     long nonce = seat.random().nextLong() | 1;
     this.recovery = new HeadRecovery(log, nonce, heartbeatNanos);
     this.amnesia = new Amnesia(log, group, state, nonce, 2 * heartbeatNanos);
-    this.mender = new Mender(log, group, 2 * heartbeatNanos);
+    this.repair = new OpRepair(log, group, 2 * heartbeatNanos);
     this.following =
-        new Following(log, group, state, viewChange, missing, checkpoints, recovery, mender);
+        new Following(log, group, state, viewChange, missing, checkpoints, recovery, repair);
     this.reads =
         new ForwardedReads(
             (primary, requestId, out) ->
@@ -135,7 +134,6 @@ public final class VsrReplica implements ReplicaCore {
             config.patienceMaxNanos(),
             heartbeatNanos,
             seat.random().nextLong() >>> 2);
-    this.diskStallNanos = config.timing().diskStallTimeout().toNanos();
   }
 
   @Override
@@ -146,11 +144,11 @@ public final class VsrReplica implements ReplicaCore {
     }
     log.restore(durable);
     group.become(log.members().configuration());
-    if (mender.haltsAlone(durable.faulty(), out)) {
+    if (repair.haltsAlone(durable.faulty(), out)) {
       return;
     }
     out.members(group.configuration());
-    mender.wake(durable.faulty(), now, out);
+    repair.wake(durable.faulty(), now, out);
     viewSeen = log.view();
     applied = log.commit();
     viewChange.start(now, out);
@@ -173,8 +171,8 @@ public final class VsrReplica implements ReplicaCore {
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Loaded loaded -> onLoaded(loaded, now, out);
       case Event.Damaged damaged -> {
-        if (!mender.haltsAlone(damaged.slots(), out)) {
-          mender.wake(damaged.slots(), now, out);
+        if (!repair.haltsAlone(damaged.slots(), out)) {
+          repair.wake(damaged.slots(), now, out);
         }
       }
       case Event.Applied done -> onApplied(done.slot());
@@ -227,7 +225,7 @@ public final class VsrReplica implements ReplicaCore {
     Primary leading = primary;
     if (leading != null) {
       String why =
-          !log.faulty().isEmpty() && mender.stuck(Math.min(applied, leading.liveBackupsHave(now)))
+          !log.faulty().isEmpty() && repair.stuck(Math.min(applied, leading.liveBackupsHave(now)))
               ? "an op of its log is damaged, and others have only snapshots of it"
               : leading.resignation();
       if (why != null) {
@@ -245,7 +243,7 @@ public final class VsrReplica implements ReplicaCore {
       lead(now, out);
     }
     noticeView();
-    mender.tick(now, out);
+    repair.tick(now, out);
     if (viewChange.completing()) {
       missing.askIfIdle(now);
       NodeId holder = viewChange.holderOf(log.last() + 1, askedLast);
@@ -260,7 +258,7 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void noticeMembers(Now now, Effects out) {
-    long first = news.takeUp(primary, now, out);
+    long first = reconfiguration.takeUp(primary, now, out);
     if (first > log.view() && group.has(self)) {
       enterView(first, "other voters begin with view " + first, now, out);
     } else if (primary != null && !group.has(self)) {
@@ -304,8 +302,7 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private boolean diskStalled(Now now) {
-    long oldest = log.oldestWriteNanos();
-    return oldest != Long.MAX_VALUE && now.monotonicNanos() - oldest >= diskStallNanos;
+    return log.isStalled(config.timing().diskStallTimeout().toNanos(), now);
   }
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
@@ -313,7 +310,7 @@ public final class VsrReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a message of VSR"));
       return;
     }
-    if (from.equals(self) || news.differ(from, message, primary, out)) {
+    if (from.equals(self) || reconfiguration.differ(from, message, primary, out)) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
       return;
     }
@@ -568,7 +565,7 @@ public final class VsrReplica implements ReplicaCore {
     Primary leading = primary;
     long due =
         Math.min(
-            Math.min(mender.deadlineNanos(), amnesia.deadlineNanos()),
+            Math.min(repair.deadlineNanos(), amnesia.deadlineNanos()),
             Math.min(viewChange.deadlineNanos(), reads.deadlineNanos()));
     if (leading != null) {
       return Math.min(due, leading.deadlineNanos());

@@ -42,6 +42,7 @@ public final class EntryLog {
   private final Repairs repairs = new Repairs();
 
   private LogBase base = LogBase.EMPTY;
+  private @Nullable SnapshotRef newestSnapshot;
   private long lastIndex;
   private long timeFloorNanos;
   private long commit;
@@ -77,6 +78,7 @@ public final class EntryLog {
     durable = last();
     commit = base.slot();
     SnapshotRef snapshot = state.snapshot();
+    newestSnapshot = snapshot;
     if (snapshot != null) {
       Check.that(snapshot.slot() >= base.slot(), "snapshot %s is before the log", snapshot.slot());
       beginBehind(snapshot);
@@ -431,5 +433,17 @@ public final class EntryLog {
   /** Shrinks the window in memory; what is not durable or not committed stays. */
   public void evict() {
     tail.evict(Math.min(durable, commit));
+  }
+
+  /** Returns the newest complete snapshot of this replica, or null if there is none. */
+  public @Nullable SnapshotRef snapshot() {
+    return newestSnapshot;
+  }
+
+  /** Records a complete snapshot, unless a newer one is known. The entries stay as they are. */
+  public void offer(SnapshotRef snapshot) {
+    if (newestSnapshot == null || snapshot.slot() >= newestSnapshot.slot()) {
+      newestSnapshot = snapshot;
+    }
   }
 }

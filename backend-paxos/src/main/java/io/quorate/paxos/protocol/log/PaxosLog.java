@@ -5,23 +5,18 @@ package io.quorate.paxos.protocol.log;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
-import io.quorate.core.log.FaultySlot;
-import io.quorate.core.log.FaultySlots;
-import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.LogView;
 import io.quorate.core.log.Memory;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.quorum.EntryLog;
+import io.quorate.core.quorum.SnapshotInstaller;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import io.quorate.paxos.protocol.log.HardState.Ahead;
 import io.quorate.paxos.protocol.log.HardState.Renewal;
@@ -42,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: the promised ballot and the commit slot never decrease; nothing is accepted below
  * the promise; nothing committed is ever truncated.
  */
-public final class PaxosLog {
+public final class PaxosLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
   private final Deciders deciders;
   private final int aheadBytesMax;
@@ -63,7 +58,7 @@ public final class PaxosLog {
   private @Nullable LogHead readBack;
 
   /** The one behind which the log began last. */
-  private @Nullable SnapshotRef snapshot;
+  private @Nullable SnapshotRef baseSnapshot;
 
   /**
    * An empty log.
@@ -86,7 +81,7 @@ public final class PaxosLog {
     promisedTo = hard.to();
     memory = hard.memory();
     entries.restore(state);
-    snapshot = state.snapshot();
+    baseSnapshot = state.snapshot();
     boolean shorter = state.committed() > last();
     Memory found = shorter && state.headCertain() ? Memory.END_LOST : state.memory();
     if (found.compareTo(memory) > 0) {
@@ -149,39 +144,14 @@ public final class PaxosLog {
     return hardStateDurable() && !entries.changed() && entries.durable() == last();
   }
 
-  /** The recent end of the log. */
-  public LogView view() {
-    return entries.window();
+  @Override
+  public EntryLog entries() {
+    return entries;
   }
 
-  /** What stands before the first entry. */
-  public LogBase base() {
-    return entries.base();
-  }
-
-  /** Last slot, or the base's when there is no entry. */
-  public long last() {
-    return entries.last();
-  }
-
-  /** Entries that are damaged here. */
-  public FaultySlots faulty() {
-    return entries.faulty();
-  }
-
-  /** Whether the voters are not known, since an entry that names them is damaged. */
-  public boolean membersUnread() {
-    return entries.membersUnread();
-  }
-
-  /** Notes damage; what memory still has is put back at once. What is no longer so is ignored. */
-  public void markFaulty(FaultySlot slot) {
-    entries.markFaulty(slot);
-  }
-
-  /** Puts an entry back; false if it is not what was damaged. */
-  public boolean repair(Entry entry) {
-    return entries.repair(entry);
+  @Override
+  public long epoch() {
+    return promised;
   }
 
   /** Whether this very entry is in the log, and not damaged. */
@@ -189,29 +159,9 @@ public final class PaxosLog {
     return matches(slot, epoch) && faulty().at(slot) == null;
   }
 
-  /** Last slot up to which the log is durable here. */
-  public long durable() {
-    return entries.durable();
-  }
-
-  /** Last slot known to be decided with everything before it. */
-  public long commit() {
-    return entries.commit();
-  }
-
-  /** Configurations in this log. */
-  public ConfigurationHistory configurations() {
-    return entries.configurations();
-  }
-
   /** Who decides its slots. */
   public Deciders deciders() {
     return deciders;
-  }
-
-  /** Whether the log, or its base, has the entry of this slot that was sealed in this ballot. */
-  public boolean matches(long slot, long epoch) {
-    return entries.matches(slot, epoch);
   }
 
   /** Ballot in which the entry of a slot in the log was sealed. */
@@ -219,7 +169,7 @@ public final class PaxosLog {
     return entries.epochAt(slot);
   }
 
-  /** Whether an entry of this epoch at this slot is not the one that is known to be decided. */
+  @Override
   public boolean contradicts(long slot, long epoch) {
     return slot > base().slot()
         && slot <= Math.min(knownCommitted(), last())
@@ -286,7 +236,7 @@ public final class PaxosLog {
   public @Nullable Entry entry(long slot, long epoch) {
     Ahead beyond = ahead.get(slot);
     Entry entry = beyond == null ? null : beyond.entry();
-    Entry held = entry != null && entry.epoch() == epoch ? entry : view().get(slot);
+    Entry held = entry != null && entry.epoch() == epoch ? entry : window().get(slot);
     return held != null && held.epoch() == epoch ? held : null;
   }
 
@@ -445,7 +395,7 @@ public final class PaxosLog {
     readBack = LogHead.of(entry);
   }
 
-  /** Returns the chain hash of a slot, or null if it is not in memory. */
+  @Override
   public @Nullable ChainHash hashAt(long slot) {
     ChainHash known = entries.hashAt(slot);
     LogHead end = known == null ? headAt(slot) : null;
@@ -454,7 +404,7 @@ public final class PaxosLog {
 
   /** The log as it would end with this slot, null if that is not at hand. */
   private @Nullable LogHead headAt(long slot) {
-    Entry entry = view().get(slot);
+    Entry entry = window().get(slot);
     if (entry != null) {
       return LogHead.of(entry);
     }
@@ -474,7 +424,7 @@ public final class PaxosLog {
     if (read != null && read.slot() == slot && matches(slot, read.epoch())) {
       return read;
     }
-    SnapshotRef behind = snapshot;
+    SnapshotRef behind = baseSnapshot;
     return slot != base().slot() || (slot > 0 && (behind == null || behind.slot() != slot))
         ? null
         : LogHead.behind(base(), behind);
@@ -489,22 +439,12 @@ public final class PaxosLog {
 
   /** Seals an entry without commands behind the last one, in its own ballot. */
   public void appendControl(EntryKind kind, byte[] body, Now now) {
-    append(
-        Entry.control(
-            kind,
-            last() + 1,
-            promised,
-            entries.nextIndex(),
-            timeNanos(now),
-            entries.lastHash(),
-            body));
+    append(seal(kind, body, timeNanos(now)));
   }
 
   /** Seals a batch behind the last entry, in its own ballot. */
   public Entry append(Proposal proposal, Now now) {
-    Entry entry =
-        proposal.seal(
-            last() + 1, promised, entries.nextIndex(), timeNanos(now), entries.lastHash());
+    Entry entry = seal(proposal, timeNanos(now));
     append(entry);
     return entry;
   }
@@ -521,37 +461,32 @@ public final class PaxosLog {
     renew(had, entry.slot(), promised);
   }
 
-  /** Everything up to {@code slot} is decided. */
+  @Override
   public void commitTo(long slot) {
-    Entry last = view().get(slot);
+    Entry last = window().get(slot);
     decided = last == null ? decided : LogHead.of(last);
     entries.commitTo(slot);
     // The renewals stay: after a crash the commit marker may be older than the hard state.
     ahead.headMap(slot, true).clear();
   }
 
-  /** Drops entries that a snapshot of this replica covers. */
+  @Override
   public void compactThrough(SnapshotRef cut) {
     entries.compactThrough(cut);
-    snapshot = cut;
+    baseSnapshot = cut;
   }
 
-  /** Lets the log begin behind a complete snapshot from elsewhere. */
+  @Override
   public void beginBehind(SnapshotRef received) {
     if (!entries.beginBehind(received)) {
       renewals.clear(); // their entries are gone
     }
-    snapshot = received;
+    baseSnapshot = received;
     ahead.headMap(received.slot(), true).clear();
     hardStateChanged = true;
   }
 
-  /** Sends a message once everything that this step changes is durable. */
-  public void release(Outgoing message) {
-    entries.release(message);
-  }
-
-  /** Writes what this step has changed, and the messages that wait for it. */
+  @Override
   public void flush(Now now, Effects out) {
     byte[] hard =
         hardStateChanged
@@ -567,20 +502,5 @@ public final class PaxosLog {
             : null;
     entries.flush(hard, now, out);
     hardStateChanged = false;
-  }
-
-  /** All writes up to {@code token} are durable. */
-  public void persisted(long token) {
-    entries.persisted(token);
-  }
-
-  /** Monotonic time at which the oldest unfinished write began; {@link Long#MAX_VALUE} if none. */
-  public long oldestWriteNanos() {
-    return entries.oldestWriteNanos();
-  }
-
-  /** Shrinks the window in memory; what is not durable or not committed stays. */
-  public void evict() {
-    entries.evict();
   }
 }

@@ -259,7 +259,7 @@ public final class Elections {
   }
 
   private PreVote question() {
-    return new PreVote(log.term(), log.lastSlot(), log.lastTerm());
+    return new PreVote(log.term(), log.last(), log.lastTerm());
   }
 
   private void startVote(boolean transfer, Now now, Effects out) {
@@ -269,8 +269,7 @@ public final class Elections {
     state.become(
         Phase.CANDIDATE, null, transfer ? "leadership was handed over" : "an election can be won");
     announce(out);
-    RequestVote question =
-        new RequestVote(log.term(), log.lastSlot(), log.lastTerm(), transfer, nonce);
+    RequestVote question = new RequestVote(log.term(), log.last(), log.lastTerm(), transfer, nonce);
     for (NodeId voter : configuration().voters()) {
       if (!voter.equals(state.self())) {
         log.release(new Outgoing(voter, question));
@@ -327,11 +326,11 @@ public final class Elections {
     }
     return lastTerm < log.lastTerm()
         ? "its log ends in term " + lastTerm + ", the voter's in term " + log.lastTerm()
-        : "its log ends at slot " + lastSlot + ", the voter's at slot " + log.lastSlot();
+        : "its log ends at slot " + lastSlot + ", the voter's at slot " + log.last();
   }
 
   private boolean isLonger(PreVote question) {
-    return question.lastTerm() != log.lastTerm() || question.lastSlot() != log.lastSlot();
+    return question.lastTerm() != log.lastTerm() || question.lastSlot() != log.last();
   }
 
   /** Takes an answer to its own question; may turn this replica into a candidate. */

@@ -5,21 +5,16 @@ package io.quorate.raft.protocol.log;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.FaultySlot;
-import io.quorate.core.log.FaultySlots;
-import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.LogView;
 import io.quorate.core.log.Memory;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.quorum.EntryLog;
+import io.quorate.core.quorum.SnapshotInstaller;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: term and commit never decrease; the vote changes only from nobody to somebody
  * within a term; nothing at or below {@link #everCommitted} is ever truncated.
  */
-public final class RaftLog {
+public final class RaftLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
 
   private long term;
@@ -59,7 +54,7 @@ public final class RaftLog {
     memory = hardState.memory();
     entries.restore(state);
     state.tail().forEach(this::countBytes);
-    boolean shorter = state.committed() > lastSlot();
+    boolean shorter = state.committed() > last();
     Memory found = shorter && state.headCertain() ? Memory.END_LOST : state.memory();
     if (found.compareTo(memory) > 0) {
       remember(found);
@@ -132,19 +127,14 @@ public final class RaftLog {
     return !hardStateChanged && entries.hardStateDurable();
   }
 
-  /** The recent end of the log. */
-  public LogView view() {
-    return entries.window();
+  @Override
+  public EntryLog entries() {
+    return entries;
   }
 
-  /** What stands before the first entry. */
-  public LogBase base() {
-    return entries.base();
-  }
-
-  /** Last slot, or the base's when there is no entry. */
-  public long lastSlot() {
-    return entries.last();
+  @Override
+  public long epoch() {
+    return term;
   }
 
   /** Term of the last slot. */
@@ -152,24 +142,9 @@ public final class RaftLog {
     return entries.lastEpoch();
   }
 
-  /** Last slot up to which this replica's copy counts for a commit. */
-  public long durable() {
-    return entries.durable();
-  }
-
   /** Slot before the first damaged entry that is not known to be committed. */
   public long soundThrough() {
     return entries.soundThrough();
-  }
-
-  /** Last slot that was durably written here, damaged by now or not. */
-  public long written() {
-    return entries.written();
-  }
-
-  /** Last slot known to be committed. */
-  public long commit() {
-    return entries.commit();
   }
 
   /** Last slot that is known to be committed, in this run or an earlier one. */
@@ -177,71 +152,21 @@ public final class RaftLog {
     return entries.everCommitted();
   }
 
-  /** Index of the command that the next entry begins with. */
-  public long nextIndex() {
-    return entries.nextIndex();
-  }
-
-  /** Earliest consensus time of the next entry. */
-  public long timeFloorNanos() {
-    return entries.timeFloorNanos();
-  }
-
   /** Chain hash of the last slot. */
   public ChainHash lastHash() {
     return entries.lastHash();
   }
 
-  /** Configurations in this log. */
-  public ConfigurationHistory configurations() {
-    return entries.configurations();
-  }
-
-  /** Entries that are damaged here. */
-  public FaultySlots faulty() {
-    return entries.faulty();
-  }
-
-  /** Whether the voters are not known, since an entry that names them is damaged. */
-  public boolean membersUnread() {
-    return entries.membersUnread();
-  }
-
-  /** Whether an entry of this term at this slot is not the one that is known to be committed. */
+  @Override
   public boolean contradicts(long slot, long termThere) {
     return slot > base().slot()
-        && slot <= Math.min(everCommitted(), lastSlot())
+        && slot <= Math.min(everCommitted(), last())
         && termAt(slot) != termThere;
-  }
-
-  /** Whether the log, or its base, has this slot. */
-  public boolean has(long slot) {
-    return entries.has(slot);
-  }
-
-  /** Whether the log, or its base, has an entry of this term at this slot. */
-  public boolean matches(long slot, long termThere) {
-    return entries.matches(slot, termThere);
   }
 
   /** Term of a slot that {@link #has} confirms. */
   public long termAt(long slot) {
     return entries.epochAt(slot);
-  }
-
-  /** Chain hash of a slot, or null when it is not at hand. */
-  public @Nullable ChainHash hashAt(long slot) {
-    return entries.hashAt(slot);
-  }
-
-  /** Notes damage; what memory still has is put back at once. What is no longer so is ignored. */
-  public void markFaulty(FaultySlot slot) {
-    entries.markFaulty(slot);
-  }
-
-  /** Puts an entry back; false if it is not what was damaged. */
-  public boolean repair(Entry entry) {
-    return entries.repair(entry);
   }
 
   /**
@@ -250,8 +175,7 @@ public final class RaftLog {
    * <p>Rule: Prefer the later term to the longer log.
    */
   public boolean isCoveredBy(long otherLastSlot, long otherLastTerm) {
-    return otherLastTerm > lastTerm()
-        || (otherLastTerm == lastTerm() && otherLastSlot >= lastSlot());
+    return otherLastTerm > lastTerm() || (otherLastTerm == lastTerm() && otherLastSlot >= last());
   }
 
   /**
@@ -259,7 +183,7 @@ public final class RaftLog {
    * where two logs may still agree (§5.3, backing up by terms).
    */
   public long lastSlotWithTermAtMost(long slot, long termMax) {
-    long at = Math.min(slot, lastSlot());
+    long at = Math.min(slot, last());
     while (at > base().slot() && entries.epochAt(at) > termMax) {
       at = entries.firstSlotOfRun(at) - 1;
     }
@@ -302,20 +226,7 @@ public final class RaftLog {
     entries.endAt(before);
   }
 
-  /** Drops entries that a snapshot of this replica covers. */
-  public void compactThrough(LogBase cut) {
-    entries.compactThrough(cut);
-  }
-
-  /** Drops all entries that this snapshot covers, also those that could not be read. */
-  public void compactThrough(SnapshotRef cut) {
-    entries.compactThrough(cut);
-  }
-
-  /**
-   * Lets the log begin behind a complete snapshot from elsewhere; keeps entries after it if the log
-   * has the snapshot's last entry, else forgets all (§7).
-   */
+  @Override
   public void beginBehind(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > commit(),
@@ -325,40 +236,11 @@ public final class RaftLog {
     entries.beginBehind(snapshot);
   }
 
-  /** Records that everything up to {@code slot} is committed. */
-  public void commitTo(long slot) {
-    entries.commitTo(slot);
-  }
-
-  /** Sends a message once everything that this step changes is durable. */
-  public void release(Outgoing message) {
-    entries.release(message);
-  }
-
-  /** Writes what this step has changed, and the messages that wait for it. */
+  @Override
   public void flush(Now now, Effects out) {
     byte[] hard = hardStateChanged ? new HardState(term, votedFor, memory).encode() : null;
     entries.flush(hard, now, out);
     hardStateChanged = false;
-  }
-
-  /**
-   * All writes up to {@code token} are durable.
-   *
-   * @return whether any of them has put damaged entries back
-   */
-  public boolean persisted(long token) {
-    return entries.persisted(token);
-  }
-
-  /** Monotonic time at which the oldest unfinished write began; {@link Long#MAX_VALUE} if none. */
-  public long oldestWriteNanos() {
-    return entries.oldestWriteNanos();
-  }
-
-  /** Shrinks the window in memory; what is not durable or not committed stays. */
-  public void evict() {
-    entries.evict();
   }
 
   /** About how many entries fit into so many bytes, going by those seen. */

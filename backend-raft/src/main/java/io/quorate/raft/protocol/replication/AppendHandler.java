@@ -119,7 +119,7 @@ public final class AppendHandler {
                 "slots "
                     + slot
                     + ".."
-                    + log.lastSlot()
+                    + log.last()
                     + " of term "
                     + log.termAt(slot)
                     + " give way to term "
@@ -148,7 +148,7 @@ public final class AppendHandler {
     long hint = log.lastSlotWithTermAtMost(prev, message.prevTerm());
     send(
         from,
-        new AppendReject(log.term(), prev, hint, log.termAt(hint), log.lastSlot(), echo(message)),
+        new AppendReject(log.term(), prev, hint, log.termAt(hint), log.last(), echo(message)),
         out);
   }
 

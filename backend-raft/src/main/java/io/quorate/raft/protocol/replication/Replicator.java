@@ -8,7 +8,6 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
@@ -24,7 +23,6 @@ import io.quorate.raft.message.RaftMessage.AppendReject;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
 import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.raft.protocol.log.RaftLog;
-import io.quorate.raft.protocol.snapshot.Compaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class Replicator {
   private final RaftConfig config;
   private final RaftLog log;
-  private final Compaction snapshots;
   private final ReadRounds rounds;
   private final FullDisks fullDisks;
   private final List<Progress> followers = new ArrayList<>();
@@ -52,7 +49,6 @@ public final class Replicator {
   public Replicator(
       RaftConfig config,
       RaftLog log,
-      Compaction snapshots,
       ReadRounds rounds,
       FullDisks fullDisks,
       NodeId self,
@@ -60,7 +56,6 @@ public final class Replicator {
       Now now) {
     this.config = config;
     this.log = log;
-    this.snapshots = snapshots;
     this.rounds = rounds;
     this.fullDisks = fullDisks;
     this.self = self;
@@ -74,8 +69,7 @@ public final class Replicator {
     for (Member member : configuration.members()) {
       if (!member.node().equals(self) && of(member.node()) == null) {
         followers.add(
-            new Progress(
-                member.node(), log.lastSlot() + 1, now.monotonicNanos(), config.pipeline()));
+            new Progress(member.node(), log.last() + 1, now.monotonicNanos(), config.pipeline()));
       }
     }
   }
@@ -129,13 +123,13 @@ public final class Replicator {
     if (fullDisks.spares(follower.node())) {
       return;
     }
-    while (follower.maySend() && follower.next() <= log.lastSlot()) {
+    while (follower.maySend() && follower.next() <= log.last()) {
       long from = follower.next();
       if (from - 1 < log.base().slot()) {
         startSnapshot(follower, now, out);
         return;
       }
-      if (from < log.view().firstSlot()) {
+      if (from < log.window().firstSlot()) {
         if (log.faulty().at(from) == null) { // else it waits for the repair
           startLoad(follower, out);
         }
@@ -158,23 +152,11 @@ public final class Replicator {
         && built.prevSlot() == from - 1
         && built.commit() == log.commit()
         && built.round() == rounds.round()
-        && built.throughSlot() == log.lastSlot()
+        && built.throughSlot() == log.last()
         && built.quorumAgeNanos() == rounds.confirmedAgeNanos(now.monotonicNanos())) {
       return built;
     }
-    LogView view = log.view();
-    List<Entry> entries = new ArrayList<>(1);
-    long sizeBytes = 0;
-    for (long slot = from; slot <= view.lastSlot(); slot++) {
-      Entry entry = view.get(slot);
-      if (entry == null
-          || (!entries.isEmpty()
-              && sizeBytes + entry.sizeBytes() > config.pipeline().appendBytesMax())) {
-        break;
-      }
-      entries.add(entry);
-      sizeBytes += entry.sizeBytes();
-    }
+    List<Entry> entries = log.read(from, log.last(), config.pipeline().appendBytesMax());
     Check.that(!entries.isEmpty(), "no entry at %s in the window of the log", from);
     Append message = message(entries, now);
     lastBuilt = message;
@@ -248,8 +230,7 @@ public final class Replicator {
   /** A follower's log is durable and agrees up to {@code ok.match}. */
   public void onAppendOk(Progress follower, AppendOk ok, Now now, Effects out) {
     // A follower acknowledges in our term only what we sent in our term, and we never truncate.
-    Check.that(
-        ok.match() <= log.lastSlot(), "match %s beyond the end %s", ok.match(), log.lastSlot());
+    Check.that(ok.match() <= log.last(), "match %s beyond the end %s", ok.match(), log.last());
     follower.heard(ok.round(), now.monotonicNanos());
     follower.count(ok.match(), ok.votesLost());
     SnapshotTransfer transfer = follower.transfer();
@@ -296,14 +277,14 @@ public final class Replicator {
                 + reject.prevSlot()
                 + ", next try after slot "
                 + (follower.next() - 1)));
-    if (follower.next() <= log.lastSlot()) {
+    if (follower.next() <= log.last()) {
       replicateTo(follower, now, out);
     }
   }
 
   private void startLoad(Progress follower, Effects out) {
     long sound = log.faulty().firstFrom(follower.next()) - 1;
-    long through = Math.min(log.view().firstSlot() - 1, Math.min(log.written(), sound));
+    long through = Math.min(log.window().firstSlot() - 1, Math.min(log.written(), sound));
     Check.that(
         through >= follower.next(), "slot %s is neither in memory nor durable", follower.next());
     long id = nextLoadId();
@@ -337,7 +318,7 @@ public final class Replicator {
   }
 
   private void startSnapshot(Progress follower, Now now, Effects out) {
-    SnapshotRef snapshot = snapshots.newest();
+    SnapshotRef snapshot = log.snapshot();
     Check.that(
         snapshot != null && snapshot.slot() >= log.base().slot(),
         "the log begins after %s and no snapshot covers that",
@@ -358,7 +339,7 @@ public final class Replicator {
    * it acknowledged before counts again once the snapshot has arrived.
    */
   public void onSnapshotWanted(Progress follower, long slot, Now now, Effects out) {
-    SnapshotRef snapshot = snapshots.newest();
+    SnapshotRef snapshot = log.snapshot();
     if (follower.mode() != Progress.Mode.SNAPSHOT
         && snapshot != null
         && snapshot.slot() >= slot
@@ -380,7 +361,7 @@ public final class Replicator {
     if (read == SnapshotTransfer.Read.NEXT) {
       out.send(new Outgoing(to, new SnapshotChunk(log.term(), snapshot, offset, bytes)));
     } else if (read == SnapshotTransfer.Read.GONE) {
-      SnapshotRef newest = snapshots.newest();
+      SnapshotRef newest = log.snapshot();
       out.trace(new Trace.Noted("raft §7 snapshot", snapshot + " is gone, newest is " + newest));
       if (newest != null && !newest.equals(snapshot)) {
         startSnapshot(follower, now, out);

@@ -4,22 +4,20 @@ package io.quorate.vsr.protocol.log;
 
 import io.quorate.core.check.Check;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
-import io.quorate.core.log.FaultySlots;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.LogView;
 import io.quorate.core.log.Memory;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.quorum.EntryLog;
+import io.quorate.core.quorum.ReplicaLog;
 import io.quorate.vsr.message.LogShape;
 import io.quorate.vsr.protocol.group.Group;
 import java.util.ArrayList;
@@ -40,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: last normal view ≤ view; last ≤ op; view, last normal view and commit never
  * decrease; nothing at or below {@link #everCommitted} is ever truncated.
  */
-public final class VsrLog {
+public final class VsrLog implements ReplicaLog {
   private final EntryLog entries;
   private final Incarnations incarnations = new Incarnations();
 
@@ -48,7 +46,6 @@ public final class VsrLog {
   private long lastNormalView;
   private boolean muted;
   private @Nullable LogShape target;
-  private @Nullable SnapshotRef snapshot;
   private @Nullable GroupView told;
   private boolean superblockChanged;
 
@@ -71,7 +68,6 @@ public final class VsrLog {
     muted = found.muted();
     incarnations.restore(found);
     told = found.members();
-    snapshot = state.snapshot();
     entries.restore(state);
     if (state.memory() == Memory.PROMISES_LOST) {
       incarnations.forget();
@@ -146,11 +142,6 @@ public final class VsrLog {
         view, elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here);
   }
 
-  /** Whether a damaged op names members that this replica has not read. */
-  public boolean membersUnread() {
-    return entries.membersUnread();
-  }
-
   /** Another replica knows a later change of the members, which is committed. */
   public void learnMembers(GroupView later) {
     told = later;
@@ -174,24 +165,14 @@ public final class VsrLog {
     return incarnations;
   }
 
-  /** The members in this log, committed or not. */
-  public ConfigurationHistory configurations() {
-    return entries.configurations();
+  @Override
+  public EntryLog entries() {
+    return entries;
   }
 
-  /** The recent end of the log. */
-  public LogView window() {
-    return entries.window();
-  }
-
-  /** What stands before the first entry. */
-  public LogBase base() {
-    return entries.base();
-  }
-
-  /** Last op that is here, or the base when there is none. */
-  public long last() {
-    return entries.last();
+  @Override
+  public long epoch() {
+    return view;
   }
 
   /** What the log of the last normal view holds behind {@link #last}; null if nothing. */
@@ -205,44 +186,14 @@ public final class VsrLog {
     return aim == null ? last() : aim.op();
   }
 
-  /** Last op up to which this replica's copy counts. */
-  public long durable() {
-    return entries.durable();
-  }
-
-  /** Last op that was durably written here, damaged by now or not. */
-  public long written() {
-    return entries.written();
-  }
-
   /** Last op that may be acknowledged once this step's changes are durable. */
   public long acknowledgeable() {
     return Math.min(last(), entries.soundThrough());
   }
 
-  /** Ops that are damaged here. */
-  public FaultySlots faulty() {
-    return entries.faulty();
-  }
-
   /** Damaged ops, ascending. */
   public List<Long> faultyOps() {
     return faulty().all().stream().map(FaultySlot::slot).toList();
-  }
-
-  /** Notes damage; what memory still has is put back at once. What is no longer so is ignored. */
-  public void markFaulty(FaultySlot slot) {
-    entries.markFaulty(slot);
-  }
-
-  /** Puts an entry back; false if it is not what was damaged. */
-  public boolean repair(Entry entry) {
-    return entries.repair(entry);
-  }
-
-  /** Last op known to be committed. */
-  public long commit() {
-    return entries.commit();
   }
 
   /** Last op that is known to be committed, in this run or an earlier one. */
@@ -260,34 +211,14 @@ public final class VsrLog {
     return agreed < known && known >= other.base();
   }
 
-  /** Index of the command that the next entry begins with. */
-  public long nextIndex() {
-    return entries.nextIndex();
-  }
-
-  /** Earliest consensus time of the next entry. */
-  public long timeFloorNanos() {
-    return entries.timeFloorNanos();
-  }
-
   /** Chain hash of the last op that is here. */
   public ChainHash lastHash() {
     return entries.lastHash();
   }
 
-  /** Whether the log, or its base, has this op. */
-  public boolean has(long op) {
-    return entries.has(op);
-  }
-
   /** View of origin of an op that {@link #has} confirms. */
   public long viewAt(long op) {
     return entries.epochAt(op);
-  }
-
-  /** Chain hash of an op, or null when it is not at hand. */
-  public @Nullable ChainHash hashAt(long op) {
-    return entries.hashAt(op);
   }
 
   /** The entries that are here, described. */
@@ -333,7 +264,7 @@ public final class VsrLog {
   }
 
   private boolean isSnapshot(long op) {
-    SnapshotRef newest = snapshot;
+    SnapshotRef newest = snapshot();
     return newest != null && newest.slot() == op;
   }
 
@@ -363,7 +294,7 @@ public final class VsrLog {
 
   private void cutAfter(long op, @Nullable Entry at) {
     Entry end = at == null ? window().get(op) : at;
-    SnapshotRef newest = snapshot;
+    SnapshotRef newest = snapshot();
     if (end != null) {
       Check.that(end.slot() == op, "entry %s where %s was asked for", end.slot(), op);
       entries.endAt(LogHead.of(end));
@@ -375,33 +306,10 @@ public final class VsrLog {
     }
   }
 
-  /** A complete snapshot of this replica exists. */
-  public void offer(SnapshotRef newest) {
-    SnapshotRef known = snapshot;
-    if (known == null || newest.slot() >= known.slot()) {
-      snapshot = newest;
-    }
-  }
-
-  /** The newest complete snapshot here; null if there is none. */
-  public @Nullable SnapshotRef snapshot() {
-    return snapshot;
-  }
-
   /** Last op that the newest snapshot here covers. */
   public long checkpoint() {
-    SnapshotRef newest = snapshot;
+    SnapshotRef newest = snapshot();
     return newest == null ? 0 : newest.slot();
-  }
-
-  /** Drops entries that a snapshot of this replica covers. */
-  public void compactThrough(LogBase cut) {
-    entries.compactThrough(cut);
-  }
-
-  /** Drops all entries that this snapshot covers, also those that could not be read. */
-  public void compactThrough(SnapshotRef cut) {
-    entries.compactThrough(cut);
   }
 
   /**
@@ -419,7 +327,7 @@ public final class VsrLog {
         "snapshot at %s of view %s is not of the log of the view",
         slot,
         received.epoch());
-    snapshot = received;
+    offer(received);
     if (!entries.beginBehind(received)) {
       target = null;
     }
@@ -434,16 +342,6 @@ public final class VsrLog {
   /** Whether this log has the snapshot's last entry, so that what is behind it continues it. */
   public boolean continues(SnapshotRef received) {
     return entries.matches(received.slot(), received.epoch());
-  }
-
-  /** Records that everything up to {@code op} is committed. */
-  public void commitTo(long op) {
-    entries.commitTo(op);
-  }
-
-  /** Sends a message once everything that this step changes is durable. */
-  public void release(Outgoing message) {
-    entries.release(message);
   }
 
   /**
@@ -473,7 +371,7 @@ public final class VsrLog {
         told == null && members().configuration().firstEpoch() == 0 ? null : members());
   }
 
-  /** Writes what changed and the messages that wait for it; nothing when nothing did. */
+  @Override
   public void flush(Now now, Effects out) {
     byte[] hard = superblockChanged || incarnations.changed() ? superblock().encode() : null;
     entries.flush(hard, now, out);
@@ -481,23 +379,8 @@ public final class VsrLog {
     incarnations.written();
   }
 
-  /** All writes up to {@code token} are durable. */
-  public void persisted(long token) {
-    entries.persisted(token);
-  }
-
   /** Whether everything is durable as it is now. */
   public boolean settled() {
     return !changed() && entries.idle();
-  }
-
-  /** Monotonic time at which the oldest unfinished write began; {@link Long#MAX_VALUE} if none. */
-  public long oldestWriteNanos() {
-    return entries.oldestWriteNanos();
-  }
-
-  /** Shrinks the window in memory; what is not durable or not committed stays. */
-  public void evict() {
-    entries.evict();
   }
 }

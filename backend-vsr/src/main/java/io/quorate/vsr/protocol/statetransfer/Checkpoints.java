@@ -2,13 +2,11 @@
 
 package io.quorate.vsr.protocol.statetransfer;
 
-import io.quorate.core.check.Check;
-import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
-import io.quorate.vsr.protocol.log.Loads;
+import io.quorate.core.quorum.LoadIds;
+import io.quorate.core.quorum.LogCompactor;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
@@ -19,11 +17,10 @@ import java.util.List;
  */
 public final class Checkpoints {
   private final VsrLog log;
-  private final Loads loads;
+  private final LoadIds loads;
+  private final LogCompactor compactor;
   private final long retainSlots;
   private long ofQuorum;
-  private long loadId;
-  private long loadingCut;
   private boolean diskFull;
 
   /**
@@ -31,9 +28,10 @@ public final class Checkpoints {
    *
    * @param retainSlots of log kept behind the checkpoint of a quorum
    */
-  public Checkpoints(VsrLog log, Loads loads, long retainSlots) {
+  public Checkpoints(VsrLog log, LoadIds loads, long retainSlots) {
     this.log = log;
     this.loads = loads;
+    this.compactor = new LogCompactor(log);
     this.retainSlots = retainSlots;
   }
 
@@ -56,35 +54,18 @@ public final class Checkpoints {
   public void compact(long quorum, long pinned, Effects out) {
     ofQuorum = Math.max(ofQuorum, quorum);
     SnapshotRef snapshot = log.snapshot();
-    if (snapshot == null || loadId != 0) {
+    if (snapshot == null || compactor.isLoading()) {
       return;
     }
     long allowed = Math.min(snapshot.slot(), ofQuorum);
     long cut = Math.min(allowed - (diskFull ? 0 : retainSlots), Math.min(pinned, log.commit()));
-    if (cut <= log.base().slot()) {
-      return;
+    if (cut > log.base().slot() && !compactor.tryCompact(cut, snapshot)) {
+      compactor.load(cut, loads.next(), out);
     }
-    ChainHash hash = cut == snapshot.slot() ? snapshot.hash() : log.hashAt(cut);
-    if (hash != null) {
-      log.compactThrough(new LogBase(cut, log.viewAt(cut), hash));
-      return;
-    }
-    loadId = loads.next();
-    loadingCut = cut;
-    out.load(loadId, cut, cut, 1);
   }
 
   /** Finishes a cut whose hash had to be read back; false if the load was not for that. */
   public boolean onLoaded(long id, List<Entry> entries) {
-    if (id != loadId) {
-      return false;
-    }
-    loadId = 0;
-    if (!entries.isEmpty() && loadingCut > log.base().slot()) {
-      Entry at = entries.get(0);
-      Check.that(at.slot() == loadingCut, "loaded op %s for cut %s", at.slot(), loadingCut);
-      log.compactThrough(new LogBase(at.slot(), at.epoch(), at.hash()));
-    }
-    return true;
+    return compactor.onLoaded(id, entries);
   }
 }

@@ -7,17 +7,16 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.quorum.LoadIds;
 import io.quorate.vsr.message.VsrMessage.Prepares;
-import io.quorate.vsr.protocol.log.Loads;
 import io.quorate.vsr.protocol.log.VsrLog;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
 /** Gives ops to replicas that ask for them, from memory or from the disk. */
 public final class Supplier {
   private final VsrLog log;
-  private final Loads loads;
+  private final LoadIds loads;
   private final int bytesMax;
   private final TreeMap<NodeId, Long> loading = new TreeMap<>();
 
@@ -26,7 +25,7 @@ public final class Supplier {
    *
    * @param bytesMax ops in one answer
    */
-  public Supplier(VsrLog log, Loads loads, int bytesMax) {
+  public Supplier(VsrLog log, LoadIds loads, int bytesMax) {
     this.log = log;
     this.loads = loads;
     this.bytesMax = bytesMax;
@@ -56,16 +55,7 @@ public final class Supplier {
       load(to, fromOp, Math.min(Math.min(window.firstSlot() - 1, throughOp), log.written()), out);
       return 0;
     }
-    List<Entry> entries = new ArrayList<>();
-    long sizeBytes = 0;
-    for (long op = fromOp; op <= Math.min(window.lastSlot(), throughOp); op++) {
-      Entry entry = window.get(op);
-      if (entry == null || (!entries.isEmpty() && sizeBytes + entry.sizeBytes() > bytesMax)) {
-        break;
-      }
-      entries.add(entry);
-      sizeBytes += entry.sizeBytes();
-    }
+    List<Entry> entries = log.read(fromOp, throughOp, bytesMax);
     send(to, entries, out);
     return entries.isEmpty() ? 0 : fromOp + entries.size() - 1;
   }

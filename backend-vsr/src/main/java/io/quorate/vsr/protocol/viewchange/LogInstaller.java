@@ -7,8 +7,8 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Forgotten;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.LoadIds;
 import io.quorate.vsr.message.LogShape;
-import io.quorate.vsr.protocol.log.Loads;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +30,11 @@ final class LogInstaller {
   }
 
   private final VsrLog log;
-  private final Loads loads;
+  private final LoadIds loads;
   private long loadId;
   private @Nullable Entry readBack;
 
-  LogInstaller(VsrLog log, Loads loads) {
+  LogInstaller(VsrLog log, LoadIds loads) {
     this.log = log;
     this.loads = loads;
   }

@@ -11,6 +11,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.LoadIds;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
@@ -18,7 +19,6 @@ import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import io.quorate.vsr.protocol.group.Group;
-import io.quorate.vsr.protocol.log.Loads;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -53,7 +53,7 @@ public final class ViewChange {
       VsrLog log,
       Group group,
       SoftState state,
-      Loads loads,
+      LoadIds loads,
       AdaptiveTimeout patience,
       RandomGenerator random) {
     this.log = log;

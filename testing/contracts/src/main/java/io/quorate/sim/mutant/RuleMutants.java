@@ -64,7 +64,7 @@ public final class RuleMutants {
               "    return otherLastTerm > lastTerm()",
               "    if ("
                   + off
-                  + ") { return otherLastSlot >= lastSlot(); }\n"
+                  + ") { return otherLastSlot >= last(); }\n"
                   + "    return otherLastTerm > lastTerm()");
       case LAST_NORMAL_VIEW ->
           to.replace(

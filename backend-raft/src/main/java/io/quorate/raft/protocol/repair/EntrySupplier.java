@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * vote; and a replica whose own entry is damaged, or whose log may have lost its end, promises
  * nothing. Rule: Never deny a damaged entry.
  */
-public final class EntryLender {
+public final class EntrySupplier {
   private record Lending(long loadId, List<FaultySlot> wanted) {}
 
   private final RaftLog log;
@@ -38,7 +38,7 @@ public final class EntryLender {
    *
    * @param bytesMax most bytes of entries in one answer, but for a single larger one
    */
-  public EntryLender(RaftLog log, SoftState state, int bytesMax) {
+  public EntrySupplier(RaftLog log, SoftState state, int bytesMax) {
     this.log = log;
     this.state = state;
     this.bytesMax = bytesMax;
@@ -56,7 +56,7 @@ public final class EntryLender {
             log.term(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     long bytes = 0;
     for (FaultySlot wanted : question.slots()) {
-      Entry held = log.view().get(wanted.slot());
+      Entry held = log.window().get(wanted.slot());
       if (wanted.slot() <= log.base().slot()) {
         answer.compacted().add(wanted);
       } else if (!log.matches(wanted.slot(), wanted.epoch())) {

@@ -3,7 +3,6 @@
 package io.quorate.raft.protocol.repair;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.Configuration;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogBase;
@@ -11,69 +10,58 @@ import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.LogRepair;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
 import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.protocol.election.Phase;
 import io.quorate.raft.protocol.election.SoftState;
 import io.quorate.raft.protocol.log.RaftLog;
-import io.quorate.raft.protocol.snapshot.Compaction;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts back the entries of this replica's log that are damaged on its disk, in any role: asks one
- * peer after the other for them, by slot, term and hash.
+ * Handles damaged entries that {@link LogRepair} cannot get from any voter.
  *
- * <p>An entry that nobody sends is either part of a snapshot elsewhere, which then takes its place;
- * or so many replicas are certain not to have it that it cannot have been committed: then it is
- * discarded with all that follows it. Only a leader may find that out, since another leader of the
- * same term might still spread the entry; and it ends its leadership with the discard, since a
- * leader only appends. Rule: Give up only what no majority has had.
+ * <p>If another replica has compacted the entry, a snapshot replaces it. If so many replicas are
+ * certain not to have it that it cannot have been committed, it is discarded with all later
+ * entries. Only a leader may conclude that, because otherwise the leader of the term might still
+ * spread the entry. It then steps down, because a leader only appends. Rule: Give up only what no
+ * majority has had.
  */
-public final class LogMender {
-  private static final int SLOTS_AT_ONCE_MAX = 64;
+public final class EntryRepair {
 
   private final RaftLog log;
   private final SoftState state;
-  private final Compaction compaction;
-  private final long patienceNanos;
+  private final LogRepair repair;
   // Who is certain not to have an entry, told to the leader of the current term.
   private final TreeMap<Long, TreeSet<NodeId>> nacks = new TreeMap<>();
   private long nackTerm;
-  private int turn;
-  private long deadlineNanos = Long.MAX_VALUE;
   private long discardLoadId;
   private long discardFrom;
   private @Nullable LogHead keep;
-  private @Nullable NodeId successor;
 
-  /**
-   * Mends the given log.
-   *
-   * @param patienceNanos how long to wait for one peer's answer
-   */
-  public LogMender(RaftLog log, SoftState state, Compaction compaction, long patienceNanos) {
+  /** The requests of {@link LogRepair} in Raft. */
+  public record Messages(RaftLog log) implements LogRepair.Messages {
+    @Override
+    public FetchEntries fetch(List<FaultySlot> slots) {
+      return new FetchEntries(log.term(), slots);
+    }
+
+    @Override
+    public SnapshotWanted snapshotWanted(long slot) {
+      return new SnapshotWanted(log.term(), slot);
+    }
+  }
+
+  /** Adds Raft's rules to the shared repair. */
+  public EntryRepair(RaftLog log, SoftState state, LogRepair repair) {
     this.log = log;
     this.state = state;
-    this.compaction = compaction;
-    this.patienceNanos = patienceNanos;
-  }
-
-  /** When {@link #tick} is due; {@link Long#MAX_VALUE} while nothing is damaged. */
-  public long deadlineNanos() {
-    return deadlineNanos;
-  }
-
-  /** Something may be damaged that was not before. */
-  public void wake(Now now) {
-    deadlineNanos =
-        !log.faulty().isEmpty() ? Math.min(deadlineNanos, now.monotonicNanos()) : deadlineNanos;
+    this.repair = repair;
   }
 
   /** Whether entries of a leader are to be discarded, so that it must stop leading. */
@@ -81,43 +69,13 @@ public final class LogMender {
     return keep != null;
   }
 
-  /** To whom a leader had better hand over, because only a snapshot can help it; asked once. */
-  public @Nullable NodeId takeSuccessor() {
-    NodeId next = successor;
-    successor = null;
-    return next;
-  }
-
-  /** Asks the next peer, if anything is damaged. */
+  /** Asks the next voter. Call this only when {@link LogRepair#deadlineNanos} has passed. */
   public void tick(long loadId, Now now, Effects out) {
-    if (now.monotonicNanos() < deadlineNanos) {
-      return;
-    }
-    if (log.faulty().isEmpty()) {
-      deadlineNanos = Long.MAX_VALUE;
+    if (repair.tick(now, out)) {
+      discardIfCertain(loadId, out);
+    } else if (log.faulty().isEmpty()) {
       nacks.clear();
-      return;
     }
-    deadlineNanos = now.monotonicNanos() + patienceNanos;
-    List<FaultySlot> wanted = log.faulty().toMend(SLOTS_AT_ONCE_MAX);
-    List<NodeId> peers = peers();
-    if (wanted.isEmpty() || peers.isEmpty()) {
-      return;
-    }
-    NodeId peer = peers.get(Math.floorMod(turn, peers.size()));
-    turn++;
-    out.send(new Outgoing(peer, new FetchEntries(log.term(), wanted)));
-    discardIfCertain(loadId, out);
-  }
-
-  private List<NodeId> peers() {
-    List<NodeId> peers = new ArrayList<>(configuration().voters());
-    peers.remove(state.self());
-    return peers;
-  }
-
-  private Configuration configuration() {
-    return log.configurations().current();
   }
 
   /**
@@ -126,18 +84,7 @@ public final class LogMender {
    * @param unneeded last slot that neither the state machine nor a follower needs from this log
    */
   public void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
-    int mended = 0;
-    for (Entry entry : reply.entries()) {
-      if (log.repair(entry)) {
-        nacks.remove(entry.slot());
-        mended++;
-      }
-    }
-    if (mended > 0) {
-      out.trace(new Trace.Noted("raft repair", mended + " damaged entries are put back"));
-      turn--; // it may have more of them
-      deadlineNanos = now.monotonicNanos();
-    }
+    repair.onEntries(reply.entries(), now, out).forEach(entry -> nacks.remove(entry.slot()));
     if (nackTerm != log.term()) { // what was said to the leader of another term is void
       nackTerm = log.term();
       nacks.clear();
@@ -157,16 +104,11 @@ public final class LogMender {
 
   /** An entry is part of a snapshot elsewhere, so it is committed; its bytes may be gone. */
   private void onCompacted(NodeId from, FaultySlot slot, long unneeded, Effects out) {
-    SnapshotRef own = compaction.newest();
+    SnapshotRef own = log.snapshot();
     if (own != null && own.slot() >= slot.slot()) {
-      log.compactThrough(new LogBase(slot.slot(), slot.epoch(), slot.hash()));
+      log.entries().compactThrough(new LogBase(slot.slot(), slot.epoch(), slot.hash()));
     } else if (slot.slot() > unneeded) {
-      NodeId leader = state.leader();
-      if (state.phase() == Phase.LEADER) {
-        successor = from; // Rule: Let another lead who has what is needed.
-      } else if (leader != null) {
-        out.send(new Outgoing(leader, new SnapshotWanted(log.term(), slot.slot())));
-      }
+      repair.requestSnapshot(from, slot.slot(), out);
     }
     // Else nobody waits for it, and the next snapshot of our own stands for it.
   }
@@ -177,10 +119,10 @@ public final class LogMender {
     if (slot == Long.MAX_VALUE || !neverCommitted(slot) || discardLoadId != 0) {
       return;
     }
-    Entry before = log.view().get(slot - 1);
+    Entry before = log.window().get(slot - 1);
     discardFrom = slot;
     if (slot - 1 == log.base().slot()) {
-      keep = LogHead.behind(log.base(), compaction.newest());
+      keep = LogHead.behind(log.base(), log.snapshot());
     } else if (before != null) {
       keep = LogHead.of(before);
     } else if (log.faulty().at(slot - 1) == null) {
@@ -214,7 +156,7 @@ public final class LogMender {
         && state.phase() == Phase.LEADER
         && nackTerm == log.term()
         && !log.faulty().isBeingMended(slot)
-        && !configuration().quorumHolds(voter -> !certain.contains(voter));
+        && !log.configurations().current().quorumHolds(voter -> !certain.contains(voter));
   }
 
   /** Discards what was prepared to be, now that this replica leads no more. */
@@ -226,7 +168,7 @@ public final class LogMender {
       out.trace(
           new Trace.Noted(
               "raft repair discard",
-              "slots " + discardFrom + ".." + log.lastSlot() + " were never committed"));
+              "slots " + discardFrom + ".." + log.last() + " were never committed"));
       log.discardFrom(discardFrom, end);
     }
   }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** How replicas learn who belongs to their group by now, and tell those who lag (VRR §7.1). */
-record GroupNews(VsrLog log, Group group) {
+record Reconfiguration(VsrLog log, Group group) {
   /**
    * Takes up other members as soon as their configuration is known to be committed. Whoever hears
    * of other voters first tells all whom it concerns.

@@ -21,7 +21,7 @@ import java.util.List;
  * role, and takes exactly the entry whose hash is known. What a snapshot of this replica covers is
  * cut off instead. Nothing is ever denied or truncated here because it is damaged.
  */
-public final class Mender {
+public final class OpRepair {
   private static final int AT_ONCE = 64;
 
   private final VsrLog log;
@@ -32,7 +32,7 @@ public final class Mender {
   private int inVain;
 
   /** Nothing is damaged. */
-  public Mender(VsrLog log, Group group, long repeatNanos) {
+  public OpRepair(VsrLog log, Group group, long repeatNanos) {
     this.log = log;
     this.group = group;
     this.repeatNanos = repeatNanos;

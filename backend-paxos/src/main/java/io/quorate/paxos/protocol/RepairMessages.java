@@ -1,0 +1,25 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import io.quorate.core.log.FaultySlot;
+import io.quorate.core.quorum.LogRepair;
+import io.quorate.paxos.message.PaxosMessage.Mend;
+import io.quorate.paxos.message.PaxosMessage.Place;
+import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
+import io.quorate.paxos.protocol.log.PaxosLog;
+import java.util.List;
+
+/** The requests of {@link LogRepair} in Paxos. */
+record RepairMessages(PaxosLog log) implements LogRepair.Messages {
+  @Override
+  public Mend fetch(List<FaultySlot> slots) {
+    return new Mend(
+        log.promised(), slots.stream().map(slot -> new Place(slot.slot(), slot.epoch())).toList());
+  }
+
+  @Override
+  public SnapshotWanted snapshotWanted(long slot) {
+    return new SnapshotWanted(log.promised(), slot);
+  }
+}

@@ -1,0 +1,52 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.quorum.VolatileState;
+import org.jspecify.annotations.Nullable;
+
+/** The role of a replica in the current ballot. */
+final class SoftState extends VolatileState {
+
+  private Role role = Role.FOLLOWER;
+  private boolean whole = true;
+
+  SoftState(NodeId self) {
+    super(self);
+  }
+
+  @Override
+  public Role role() {
+    return whole ? role : Role.RECOVERING;
+  }
+
+  /** Returns the paper's name for the role. */
+  String phase() {
+    return switch (role()) {
+      case LEADER -> "leader";
+      case CANDIDATE -> "proposer";
+      case RECOVERING -> "recovering";
+      default -> "acceptor";
+    };
+  }
+
+  /** Changes the role, and tells the runtime. */
+  void become(Role next, @Nullable NodeId nextLeader, long ballot, String why, Effects out) {
+    changePhase(next == Role.LEADER, nextLeader, why);
+    role = next;
+    out.role(new RoleChange(role(), ballot, nextLeader, why));
+  }
+
+  /** Whether the replica still has all that it told the others; if not, it promises nothing. */
+  boolean isWhole() {
+    return whole;
+  }
+
+  void whole(boolean now) {
+    whole = now;
+  }
+}

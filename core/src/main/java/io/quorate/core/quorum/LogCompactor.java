@@ -1,0 +1,61 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import java.util.List;
+
+/**
+ * Drops the start of a log up to any slot that its snapshot covers. The new base needs the hash of
+ * that slot, which may have to be read from disk first. The protocol chooses the slot.
+ */
+public final class LogCompactor {
+  private final ReplicaLog log;
+  private long loadId;
+  private long loadingCut;
+
+  /** Creates a compactor for the log. */
+  public LogCompactor(ReplicaLog log) {
+    this.log = log;
+  }
+
+  /** Compacts through a slot. Returns false if {@link #load} must read its hash first. */
+  public boolean tryCompact(long cut, SnapshotRef snapshot) {
+    ChainHash hash = cut == snapshot.slot() ? snapshot.hash() : log.hashAt(cut);
+    if (hash != null) {
+      log.entries().compactThrough(new LogBase(cut, log.entries().epochAt(cut), hash));
+    }
+    return hash != null;
+  }
+
+  /** Reads the entry at the cut. This replaces an earlier load. */
+  public void load(long cut, long id, Effects out) {
+    loadId = id;
+    loadingCut = cut;
+    out.load(id, cut, cut, 1);
+  }
+
+  /** Returns true while an entry is being read. */
+  public boolean isLoading() {
+    return loadId != 0;
+  }
+
+  /** Finishes the compaction. Returns false if the load had another purpose. */
+  public boolean onLoaded(long id, List<Entry> entries) {
+    if (id != loadId) {
+      return false;
+    }
+    loadId = 0;
+    if (!entries.isEmpty() && loadingCut > log.base().slot()) {
+      Entry at = entries.get(0);
+      Check.that(at.slot() == loadingCut, "loaded slot %s for cut %s", at.slot(), loadingCut);
+      log.entries().compactThrough(new LogBase(at.slot(), at.epoch(), at.hash()));
+    }
+    return true;
+  }
+}

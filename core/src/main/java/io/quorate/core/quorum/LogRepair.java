@@ -1,0 +1,131 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.FaultySlot;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.Trace;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs entries that are damaged on this replica's disk by asking the other voters in turn. It
+ * runs in every role. The protocol decides when an entry that no replica has can be discarded.
+ */
+public final class LogRepair {
+  private static final int SLOTS_AT_ONCE_MAX = 64;
+
+  /** Builds the protocol's repair messages. */
+  public interface Messages {
+    /** Returns a request for entries. */
+    ProtocolMessage fetch(List<FaultySlot> slots);
+
+    /** Returns a request for a snapshot that covers the slot. */
+    ProtocolMessage snapshotWanted(long slot);
+  }
+
+  private final String rule;
+  private final ReplicaLog log;
+  private final VolatileState state;
+  private final Messages messages;
+  private final long timeoutNanos;
+  private int turn;
+  private long deadlineNanos = Long.MAX_VALUE;
+  private @Nullable NodeId successor;
+
+  /**
+   * Creates an idle repair.
+   *
+   * @param rule the protocol's name for repair in traces
+   * @param timeoutNanos how long to wait for one voter's reply
+   */
+  public LogRepair(
+      String rule, ReplicaLog log, VolatileState state, Messages messages, long timeoutNanos) {
+    this.rule = rule;
+    this.log = log;
+    this.state = state;
+    this.messages = messages;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if nothing is damaged. */
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Starts to repair the slots. Halts the replica and returns false if it is the only voter. */
+  public boolean start(List<FaultySlot> slots, Now now, Effects out) {
+    boolean alone = log.configurations().current().quorumHolds(state.self()::equals);
+    if (Defects.haltsAlone(slots, alone, out)) {
+      return false;
+    }
+    slots.forEach(log::markFaulty);
+    if (!log.faulty().isEmpty()) {
+      deadlineNanos = Math.min(deadlineNanos, now.monotonicNanos());
+    }
+    return true;
+  }
+
+  /** Asks the next voter if a request is due. Returns true if one was sent. */
+  public boolean tick(Now now, Effects out) {
+    if (now.monotonicNanos() < deadlineNanos) {
+      return false;
+    }
+    if (log.faulty().isEmpty()) {
+      deadlineNanos = Long.MAX_VALUE;
+      return false;
+    }
+    deadlineNanos = now.monotonicNanos() + timeoutNanos;
+    List<FaultySlot> wanted = log.faulty().toMend(SLOTS_AT_ONCE_MAX);
+    List<NodeId> others = new ArrayList<>(log.configurations().current().voters());
+    others.remove(state.self());
+    if (wanted.isEmpty() || others.isEmpty()) {
+      return false;
+    }
+    out.send(new Outgoing(others.get(Math.floorMod(turn, others.size())), messages.fetch(wanted)));
+    turn++;
+    return true;
+  }
+
+  /** Takes the entries of a reply, and returns those that replaced a damaged one. */
+  public List<Entry> onEntries(List<Entry> entries, Now now, Effects out) {
+    List<Entry> repaired = new ArrayList<>();
+    for (Entry entry : entries) {
+      if (log.repair(entry)) {
+        repaired.add(entry);
+      }
+    }
+    if (!repaired.isEmpty()) {
+      out.trace(new Trace.Noted(rule, repaired.size() + " damaged entries are put back"));
+      turn--; // The same voter may have more.
+      deadlineNanos = now.monotonicNanos();
+    }
+    return repaired;
+  }
+
+  /**
+   * Requests a snapshot for a needed slot that {@code holder} has compacted. Only leaders send
+   * snapshots, so a leader must yield. Rule: Let another lead who has what is needed.
+   */
+  public void requestSnapshot(NodeId holder, long slot, Effects out) {
+    NodeId leader = state.leader();
+    if (state.leads()) {
+      successor = holder;
+    } else if (leader != null) {
+      out.send(new Outgoing(leader, messages.snapshotWanted(slot)));
+    }
+  }
+
+  /** Returns the replica to which the leader should yield, once, or null if there is none. */
+  public @Nullable NodeId takeSuccessor() {
+    NodeId next = successor;
+    successor = null;
+    return next;
+  }
+}

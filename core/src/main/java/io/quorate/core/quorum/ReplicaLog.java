@@ -1,0 +1,185 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.group.ConfigurationHistory;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.FaultySlot;
+import io.quorate.core.log.FaultySlots;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.LogView;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Proposal;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log operations that are the same in every protocol. An implementation adds its hard state and
+ * its rules for appending and truncating.
+ */
+public interface ReplicaLog {
+  /** Returns the underlying entries. Only the implementation may append to or truncate them. */
+  EntryLog entries();
+
+  /** Returns the current term, view or ballot. */
+  long epoch();
+
+  /** Writes the changes of this step, together with the messages that wait for them. */
+  void flush(Now now, Effects out);
+
+  /** Returns the end of the log that is in memory. */
+  default LogView window() {
+    return entries().window();
+  }
+
+  /** Returns the position before the first entry. */
+  default LogBase base() {
+    return entries().base();
+  }
+
+  /** Returns the last slot, or the base's slot if there is no entry. */
+  default long last() {
+    return entries().last();
+  }
+
+  /** Returns the last slot up to which this replica's copy counts for a commit. */
+  default long durable() {
+    return entries().durable();
+  }
+
+  /** Returns the last slot that was written durably, even if it is damaged now. */
+  default long written() {
+    return entries().written();
+  }
+
+  /** Returns the last slot that is known to be committed. */
+  default long commit() {
+    return entries().commit();
+  }
+
+  /** Returns the earliest consensus time of the next entry. */
+  default long timeFloorNanos() {
+    return entries().timeFloorNanos();
+  }
+
+  /** Returns the configurations in this log, committed or not. */
+  default ConfigurationHistory configurations() {
+    return entries().configurations();
+  }
+
+  /** Returns the entries that are damaged on this disk. */
+  default FaultySlots faulty() {
+    return entries().faulty();
+  }
+
+  /** Returns true if the members are unknown because their entry is damaged. */
+  default boolean membersUnread() {
+    return entries().membersUnread();
+  }
+
+  /** Returns true if the log or its base has the slot. */
+  default boolean has(long slot) {
+    return entries().has(slot);
+  }
+
+  /** Returns true if the log or its base has an entry of this epoch at the slot. */
+  default boolean matches(long slot, long epoch) {
+    return entries().matches(slot, epoch);
+  }
+
+  /** Returns the chain hash of a slot, or null if it is not in memory. */
+  default @Nullable ChainHash hashAt(long slot) {
+    return entries().hashAt(slot);
+  }
+
+  /** Returns the newest complete snapshot, or null if there is none. */
+  default @Nullable SnapshotRef snapshot() {
+    return entries().snapshot();
+  }
+
+  /** Records a complete snapshot, unless a newer one is known. */
+  default void offer(SnapshotRef snapshot) {
+    entries().offer(snapshot);
+  }
+
+  /** Records a damaged entry, and repairs it at once if it is still in memory. */
+  default void markFaulty(FaultySlot slot) {
+    entries().markFaulty(slot);
+  }
+
+  /** Replaces a damaged entry. Returns false if this is not the entry that was damaged. */
+  default boolean repair(Entry entry) {
+    return entries().repair(entry);
+  }
+
+  /** Records that all entries up to the slot are committed. */
+  default void commitTo(long slot) {
+    entries().commitTo(slot);
+  }
+
+  /** Drops the entries that a snapshot covers, including unreadable ones. */
+  default void compactThrough(SnapshotRef cut) {
+    entries().compactThrough(cut);
+  }
+
+  /** Sends a message once all changes of this step are durable. */
+  default void release(Outgoing message) {
+    entries().release(message);
+  }
+
+  /** Records that writes up to the token are durable. Returns true if one was a repair. */
+  default boolean persisted(long token) {
+    return entries().persisted(token);
+  }
+
+  /** Shrinks the window. Entries stay until they are durable and committed. */
+  default void evict() {
+    entries().evict();
+  }
+
+  /** Returns true if a write has been in progress for at least the timeout. */
+  default boolean isStalled(long timeoutNanos, Now now) {
+    long oldest = entries().oldestWriteNanos();
+    return oldest != Long.MAX_VALUE && now.monotonicNanos() - oldest >= timeoutNanos;
+  }
+
+  /** Returns consecutive entries from the window. Only the first may exceed the size limit. */
+  default List<Entry> read(long from, long through, int bytesMax) {
+    List<Entry> found = new ArrayList<>(1);
+    long bytes = 0;
+    for (long slot = from; slot <= Math.min(through, last()); slot++) {
+      Entry entry = window().get(slot);
+      if (entry == null || (!found.isEmpty() && bytes + entry.sizeBytes() > bytesMax)) {
+        break;
+      }
+      found.add(entry);
+      bytes += entry.sizeBytes();
+    }
+    return found;
+  }
+
+  /** Seals a batch as the next entry of the current epoch, without appending it. */
+  default Entry seal(Proposal proposal, long timeNanos) {
+    Entry entry =
+        proposal.seal(last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash());
+    Check.that(
+        entry.slot() == last() + 1 && entry.epoch() == epoch(),
+        "sealed as slot %s of epoch %s",
+        entry.slot(),
+        entry.epoch());
+    return entry;
+  }
+
+  /** Seals an entry without commands in the same way. */
+  default Entry seal(EntryKind kind, byte[] body, long timeNanos) {
+    return Entry.control(
+        kind, last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash(), body);
+  }
+}

@@ -1,0 +1,104 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Forgotten;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Trace;
+import java.util.function.BiConsumer;
+
+/** Receives a snapshot from the leader and restarts the log behind it (Raft paper §7). */
+public final class SnapshotInstaller {
+  /** A log that a snapshot alone can replace. VSR's cannot: it also needs the log of the view. */
+  public interface Log extends ReplicaLog {
+    /** Returns true if an entry of another epoch is known to be committed at the slot. */
+    boolean contradicts(long slot, long epoch);
+
+    /** Restarts the log behind a snapshot, but keeps its entries if it has the snapshot's last. */
+    void beginBehind(SnapshotRef snapshot);
+  }
+
+  private final String rule;
+  private final Log log;
+  private final VolatileState state;
+  private final SnapshotReceiver receiver;
+  private final BiConsumer<NodeId, SnapshotRef> onInstalled;
+
+  /**
+   * Creates an installer for the log.
+   *
+   * @param rule the protocol's name for snapshots in traces
+   * @param onInstalled acknowledges the snapshot to the leader with {@link ReplicaLog#release}
+   */
+  public SnapshotInstaller(
+      String rule,
+      Log log,
+      VolatileState state,
+      SnapshotReceiver.Acks acks,
+      BiConsumer<NodeId, SnapshotRef> onInstalled) {
+    this.rule = rule;
+    this.log = log;
+    this.state = state;
+    this.receiver = new SnapshotReceiver(rule, acks);
+    this.onInstalled = onInstalled;
+  }
+
+  /**
+   * Writes a chunk, unless the snapshot is not needed.
+   *
+   * @param applied the last slot that the state machine has applied
+   * @return true if the log already covers the snapshot, which the caller must acknowledge
+   */
+  public boolean onChunk(
+      NodeId from, SnapshotRef snapshot, long offset, byte[] bytes, long applied, Effects out) {
+    if (log.contradicts(snapshot.slot(), snapshot.epoch())) {
+      long ownEpoch = log.entries().epochAt(snapshot.slot());
+      out.standAside(Forgotten.at(snapshot.slot(), ownEpoch, from, "a snapshot"));
+      return false;
+    }
+    if (commitIfCovered(snapshot, applied, out)) {
+      return true;
+    }
+    receiver.onChunk(from, snapshot, offset, bytes, out);
+    return false;
+  }
+
+  private boolean commitIfCovered(SnapshotRef snapshot, long applied, Effects out) {
+    if (log.faulty().firstFrom(applied + 1) <= snapshot.slot()) {
+      return false; // The snapshot must replace a damaged entry.
+    }
+    if (snapshot.slot() > log.commit() && log.matches(snapshot.slot(), snapshot.epoch())) {
+      log.commitTo(snapshot.slot());
+      out.commit(snapshot.slot());
+    }
+    return snapshot.slot() <= log.commit();
+  }
+
+  /** Requests the next chunk, or installs the snapshot after the last one. */
+  public void onWritten(Event.SnapshotReceived received, long applied, Now now, Effects out) {
+    NodeId leader = state.leads() ? null : state.leader();
+    SnapshotRef snapshot = receiver.onWritten(received, leader, out);
+    if (snapshot == null) {
+      return;
+    }
+    if (!commitIfCovered(snapshot, applied, out)) {
+      out.trace(new Trace.Noted(rule, "the log now begins behind " + snapshot));
+      if (snapshot.slot() > log.commit()) {
+        log.beginBehind(snapshot);
+      }
+      if (snapshot.slot() > log.base().slot()) {
+        log.compactThrough(snapshot);
+      }
+      if (leader != null) {
+        onInstalled.accept(leader, snapshot);
+      }
+      log.flush(now, out);
+      out.install(snapshot);
+    }
+    log.offer(snapshot);
+  }
+}

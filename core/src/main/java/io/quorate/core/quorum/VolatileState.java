@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.check.Check;
+import org.jspecify.annotations.Nullable;
+
+/** The state that a replica of any protocol loses in a restart. Each protocol adds its phases. */
+public abstract class VolatileState {
+  /** A time so far back that every timeout since then has expired. */
+  private static final long NEVER = Long.MIN_VALUE / 2;
+
+  private final NodeId self;
+  private @Nullable NodeId leader;
+  private String reason = "started";
+  private long leaderContactNanos = NEVER;
+  private long freshNanos = NEVER;
+  private boolean diskFull;
+
+  /** Starts without a leader. */
+  protected VolatileState(NodeId self) {
+    this.self = self;
+  }
+
+  /** Returns the role that the runtime sees. */
+  public abstract Role role();
+
+  /** Returns the name of this replica. */
+  public final NodeId self() {
+    return self;
+  }
+
+  /** Returns the leader of the current epoch, or null if it is unknown. */
+  public final @Nullable NodeId leader() {
+    return leader;
+  }
+
+  /** Returns true if this replica is the leader. */
+  public final boolean leads() {
+    return self.equals(leader);
+  }
+
+  /** Returns the reason for the last change of phase. */
+  public final String reason() {
+    return reason;
+  }
+
+  /** Records a change of phase. The leader is this replica if and only if the phase leads. */
+  protected final void changePhase(boolean leading, @Nullable NodeId nextLeader, String why) {
+    Check.that(
+        leading == self.equals(nextLeader),
+        "leader %s does not fit the phase: %s",
+        "" + nextLeader,
+        why);
+    leader = nextLeader;
+    reason = why;
+  }
+
+  /** Returns true if the leader was heard within {@code nanos}, or if this replica leads. */
+  public final boolean heardLeaderWithin(long nanos, long nowNanos) {
+    return leads() || nowNanos - leaderContactNanos < nanos;
+  }
+
+  /** Records a message from the leader. */
+  public final void contact(long nowNanos) {
+    leaderContactNanos = nowNanos;
+  }
+
+  /** Forgets the last contact with a leader that may be gone, so that others can be elected. */
+  public final void missLeader() {
+    leaderContactNanos = NEVER;
+  }
+
+  /** Records that this replica knows all commits that a confirmed leader had made by that time. */
+  public final void freshAt(long nanos) {
+    freshNanos = Math.max(freshNanos, nanos);
+  }
+
+  /** Returns an upper bound for the age of this replica's commit slot. */
+  public final long staleNanos(long nowNanos) {
+    return nowNanos - freshNanos;
+  }
+
+  /** Returns true if the disk has space for little more than votes. */
+  public final boolean diskFull() {
+    return diskFull;
+  }
+
+  /** Sets whether the disk is full. */
+  public final void diskFull(boolean full) {
+    diskFull = full;
+  }
+}
