@@ -3,30 +3,22 @@
 package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
-import io.quorate.core.group.ChangeRequest;
-import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.ConfigurationHistory;
-import io.quorate.core.group.Member;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.CheckQuorum;
-import io.quorate.core.quorum.FullDisks;
-import io.quorate.core.quorum.LeadershipTransfer;
-import io.quorate.core.quorum.MembershipChange;
-import io.quorate.core.quorum.ReadRounds;
-import io.quorate.core.quorum.SnapshotTransfer;
+import io.quorate.core.quorum.Followers;
+import io.quorate.core.quorum.Heartbeats;
+import io.quorate.core.quorum.LeaderDuties;
+import io.quorate.core.quorum.LeaderProtocol;
+import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
@@ -34,184 +26,96 @@ import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.ReadIndexReply;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import io.quorate.paxos.protocol.log.PaxosLog;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 
 /**
- * The proposer in phase 2, the distinguished one: proposes entries in its ballot and counts, slot
- * by slot, who has accepted them. A new one is made for each ballot that is won; it says by {@link
- * #resignation()} when it should end.
+ * The distinguished proposer in phase 2, for one ballot. It proposes entries and counts, slot by
+ * slot, which acceptors have accepted them. {@link LeaderDuties} does everything that is not
+ * specific to Paxos.
  *
- * <p>Invariant: its log only grows.
+ * <p>Invariant: the log only grows.
  */
-final class Leader {
+final class Leader implements LeaderProtocol {
   private final PaxosConfig config;
   private final PaxosLog log;
   private final Quorums quorums;
   private final NodeId self;
-  private final List<Peer> peers = new ArrayList<>();
-  private final ReadRounds rounds;
-  private final CheckQuorum silence;
-  private final FullDisks fullDisks;
-  private final LeadershipTransfer handover;
-  private final MembershipChange members;
+  private final LeaderDuties<Peer> duties;
+  private final Followers<Peer> peers;
+  private final Heartbeats heartbeats;
   private final long firstSlot;
-  private final long heartbeatNanos;
-  private final long patienceNanos;
-  private long heartbeatAtNanos;
-  private long uncommittedBytes;
-  private long askedNanos;
-  private @Nullable String resignation;
 
-  /** What changes of the members depend on. */
-  private final class Ground implements MembershipChange.Ground {
-    @Override
-    public ConfigurationHistory configurations() {
-      return log.configurations();
-    }
-
-    @Override
-    public long commit() {
-      return log.commit();
-    }
-
-    @Override
-    public long lastSlot() {
-      return log.last();
-    }
-
-    @Override
-    public long match(NodeId node) {
-      Peer peer = of(node);
-      return peer == null ? 0 : peer.through();
-    }
-
-    @Override
-    public boolean isAlive(NodeId node) {
-      Peer peer = of(node);
-      return node.equals(self) || (peer != null && isAliveAt(peer, askedNanos));
-    }
-  }
-
-  /** Begins with all that phase 1 has left to be decided. */
   Leader(
       PaxosConfig config,
       PaxosLog log,
       Quorums quorums,
       NodeId self,
-      AdaptiveTimeout patience,
-      Now now,
-      Effects out) {
+      AdaptiveTimeout timeout,
+      Now now) {
     this.config = config;
     this.log = log;
     this.quorums = quorums;
     this.self = self;
-    this.silence = new CheckQuorum(patience, now);
-    this.fullDisks = new FullDisks(self);
-    this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
-    this.patienceNanos = config.timing().electionTimeoutMax().toNanos();
-    this.handover = new LeadershipTransfer("paxos transfer", patienceNanos);
-    this.members = new MembershipChange(new Ground(), 2L * config.pipeline().batchesInFlightMax());
-    this.rounds =
-        new ReadRounds(
-            (asker, requestId, slot, effects) ->
-                effects.send(
-                    new Outgoing(asker, new ReadIndexReply(log.promised(), requestId, slot))),
-            config.leaseNanos());
+    this.duties =
+        new LeaderDuties<>(this, "paxos transfer", log, self, timeout, settings(config), now);
+    this.peers = duties.followers();
+    this.heartbeats = duties.heartbeats();
     this.firstSlot = log.last();
-    this.askedNanos = now.monotonicNanos();
+  }
+
+  private static LeaderSettings settings(PaxosConfig config) {
+    return new LeaderSettings(
+        config.timing().heartbeatInterval().toNanos(),
+        config.timing().electionTimeoutMax().toNanos(),
+        config.leaseNanos(),
+        0, // Alive cannot announce an idle pause.
+        config.pipeline().batchesInFlightMax(),
+        config.pipeline().uncommittedBytesMax());
+  }
+
+  /** Proposes every slot that phase 1 has left undecided. */
+  void start(Now now, Effects out) {
     follow(now);
     for (long slot = log.commit() + 1; slot <= log.last(); slot++) {
-      uncommittedBytes += sizeOf(slot);
+      sendAccept(slot, out);
     }
-    for (long slot = log.commit() + 1; slot <= log.last(); slot++) {
-      propose(slot, out);
-    }
-    this.heartbeatAtNanos = now.monotonicNanos() + heartbeatNanos;
-    beginRound(now, out);
+    heartbeats.startRound(0, now, out);
     count(now, out);
   }
 
-  /** Sends entries to all who belong to the group, or may still be needed. */
+  /** Tracks every acceptor that belongs to the group or may still be needed. */
   private void follow(Now now) {
-    Configuration widest = log.deciders().widest();
-    peers.removeIf(peer -> !widest.has(peer.node()));
-    for (Member member : widest.members()) {
-      if (!member.node().equals(self) && of(member.node()) == null) {
-        peers.add(new Peer(member.node(), now.monotonicNanos()));
-      }
-    }
+    peers.update(log.deciders().widest(), node -> new Peer(node, now));
   }
 
-  @Nullable Peer of(NodeId node) {
-    for (int i = 0; i < peers.size(); i++) {
-      if (peers.get(i).node().equals(node)) {
-        return peers.get(i);
-      }
-    }
-    return null;
-  }
-
-  List<Peer> peers() {
-    return peers;
-  }
-
-  private long sizeOf(long slot) {
-    Entry entry = log.window().get(slot);
-    return entry == null ? 0 : entry.sizeBytes();
-  }
-
-  /** Why this leadership should end; null while it should not. */
-  @Nullable String resignation() {
-    return resignation;
-  }
-
-  long deadlineNanos() {
-    return heartbeatAtNanos;
-  }
-
-  boolean saturated() {
-    return handover.isRunning()
-        || log.last() - log.commit() >= config.pipeline().batchesInFlightMax()
-        || uncommittedBytes >= config.pipeline().uncommittedBytesMax();
-  }
-
-  /** Phase 2a: gives a batch its slot, and asks all to accept it, before it is durable here. */
-  void onSubmitted(Proposal proposal, Now now, Effects out) {
-    Refusal refused = handover.refusal();
-    if (refused == null
-        && log.last() - log.commit() >= 2L * config.pipeline().batchesInFlightMax()) {
-      refused = Refusal.of(RefusalCode.OVERLOADED, "too many batches wait for a quorum of disks");
-    }
-    if (refused != null) {
-      out.reject(proposal, refused);
-      return;
-    }
+  /** Phase 2a: gives a batch its slot, and sends it before it is durable here. */
+  @Override
+  public void propose(Proposal proposal, Now now, Effects out) {
     Entry entry = log.append(proposal, now);
-    uncommittedBytes += entry.sizeBytes();
+    duties.onAppended(entry);
     out.proposed(proposal, entry);
-    propose(entry.slot(), out);
+    sendAccept(entry.slot(), out);
   }
 
-  /** Once to each; who misses it asks for it. Nobody is sent more than it could take up. */
-  private void propose(long slot, Effects out) {
+  /** Sends a slot once to each acceptor that keeps up. One that misses it fetches it later. */
+  private void sendAccept(long slot, Effects out) {
     Entry entry = log.window().get(slot);
     if (entry == null) {
-      return; // read back from the disk for those who ask
+      return; // It is read from disk for acceptors that fetch it.
     }
     Accept message =
         new Accept(log.promised(), log.epochAt(slot - 1), log.commit(), List.of(entry));
-    for (Peer peer : peers) {
+    for (Peer peer : peers.all()) {
       boolean lags =
-          peer.through() > 0 && slot - peer.through() > 4L * config.pipeline().batchesInFlightMax();
-      if (!lags && peer.transfer() == null && !fullDisks.spares(peer.node())) {
+          peer.match() > 0 && slot - peer.match() > 4L * config.pipeline().batchesInFlightMax();
+      if (!lags && peer.snapshot() == null && !peers.isPaused(peer)) {
         out.send(new Outgoing(peer.node(), message));
       }
     }
   }
 
-  /** Phase 2b has come back. */
+  /** Handles a phase 2b reply. */
   void onAccepted(Peer peer, Accepted answer, Now now, Effects out) {
     Check.that(
         answer.through() <= log.last(),
@@ -219,22 +123,20 @@ final class Leader {
         peer.node(),
         answer.through());
     peer.accepted(answer);
-    SnapshotTransfer transfer = peer.transfer();
-    if (transfer != null && peer.through() >= transfer.snapshot().slot()) {
-      peer.transfer(null);
+    SnapshotRef sending = peer.snapshot();
+    if (sending != null && peer.match() >= sending.slot()) {
+      peer.endSnapshot();
     }
-    if (fullDisks.hear(peer.node(), answer.diskFull())) {
-      countDisks(now);
-    }
+    peers.reportDisk(peer.node(), answer.diskFull(), now);
     count(now, out);
-    confirmRound(now, out);
-    advanceHandover(out);
+    heartbeats.confirmRounds(now, out);
+    duties.advanceTransfer(out);
   }
 
   /**
-   * Finds out what is decided. Slots may be decided in any order; what is applied has everything
-   * before it. Each slot is decided by those whom the log before it names; a change of the members
-   * also by those whom it names itself.
+   * Advances the commit slot. Slots may be decided in any order, but are applied in order. Each
+   * slot is decided by the configuration before it, and a configuration entry also by its own
+   * voters.
    *
    * <p>Rule: Count one ballot alone. Rule: Apply in order.
    */
@@ -242,7 +144,7 @@ final class Leader {
     long decided = log.commit();
     boolean oneGroup = log.configurations().slot() <= decided;
     if (oneGroup) {
-      decided = Math.max(decided, quorums.reached(deciding(), this::throughOf));
+      decided = Math.max(decided, quorumReached(peers::match));
     }
     while ((!oneGroup || hasGaps()) && decided < log.last()) {
       if (!isDecided(decided + 1, decided) || !isDecided(decided + 1, decided + 1)) {
@@ -253,42 +155,30 @@ final class Leader {
     if (decided == log.commit()) {
       return;
     }
-    for (long slot = log.commit() + 1; slot <= decided; slot++) {
-      uncommittedBytes -= sizeOf(slot);
-    }
-    log.commitTo(decided);
-    out.commit(decided);
-    if (!rounds.isServable() && decided >= firstSlot) {
-      rounds.becomeServable(); // whatever earlier leaders acknowledged is decided here, too
-      if (rounds.wantsRound()) {
-        beginRound(now, out);
-      }
+    duties.commitTo(decided, out);
+    if (decided >= firstSlot) {
+      heartbeats.startServing(now, out); // All that earlier leaders acknowledged is decided now.
     }
     if (!oneGroup) {
       follow(now);
     }
-    members.answer(out);
-    advanceMembers(now, out);
+    duties.answerMemberChange(out);
+    duties.advanceMembers(now, out);
   }
 
-  /** Whether enough of those have accepted a slot whom the log up to another one names. */
+  /** Returns true if a quorum of the configuration at {@code namedAt} has accepted the slot. */
   private boolean isDecided(long slot, long namedAt) {
     Configuration voters = log.deciders().behind(namedAt);
     if (log.configurations().at(slot).slot() == slot) {
       // Rule: Change members only with the log before the change.
-      return quorums.reached(voters, this::throughOf) >= slot;
+      return quorums.reached(voters, peers::match) >= slot;
     }
     return quorums.reached(voters, node -> hasAccepted(node, slot) ? 1 : 0) == 1;
   }
 
-  private long throughOf(NodeId node) {
-    Peer peer = of(node);
-    return peer != null ? peer.through() : node.equals(self) ? log.durable() : 0;
-  }
-
   private boolean hasGaps() {
-    for (int i = 0; i < peers.size(); i++) {
-      if (peers.get(i).hasGaps()) {
+    for (int i = 0; i < peers.all().size(); i++) {
+      if (peers.all().get(i).hasGaps()) {
         return true;
       }
     }
@@ -296,241 +186,76 @@ final class Leader {
   }
 
   private boolean hasAccepted(NodeId node, long slot) {
-    Peer peer = of(node);
+    Peer peer = peers.find(node);
     return peer == null ? node.equals(self) && slot <= log.durable() : peer.has(slot);
   }
 
-  /** An operator wants other members. */
-  void onChangeMembers(long requestId, ChangeRequest wanted, Now now, Effects out) {
-    askedNanos = now.monotonicNanos();
-    Refusal refused = members.refusal(wanted, !handover.isRunning() && rounds.isServable());
-    if (refused != null) {
-      out.adminDone(requestId, refused);
-      return;
-    }
-    configure(members.begin(requestId, wanted), now, out);
+  @Override
+  public long quorumReached(ToLongFunction<NodeId> valueOf) {
+    return quorums.reached(log.deciders().behind(log.commit()), valueOf);
   }
 
-  private void advanceMembers(Now now, Effects out) {
-    askedNanos = now.monotonicNanos();
-    Configuration next = !handover.isRunning() && rounds.isServable() ? members.next() : null;
-    if (next == null) {
-      return;
+  /** Sends heartbeats, or resigns if it cannot lead. */
+  void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
+    if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
+      duties.resign("its disk does not answer, is full, or is damaged");
     }
-    if (ChangeRules.settled(next).isVoter(self)) {
-      configure(next, now, out);
-      return;
+    if (heartbeats.hasLostQuorum(now)) {
+      duties.resign("heard no quorum for too long");
     }
-    Peer successor = mostSuitable(now);
-    if (successor != null) { // whom the change takes out lets another one finish it
-      handover.begin(successor.node(), LeadershipTransfer.LEAVING, now, out);
-      advanceHandover(out);
+    if (duties.isHeartbeatDue(now)) {
+      heartbeats.startRound(duties.scheduleHeartbeat(now), now, out);
+      peers.abandonSnapshots(now);
+      peers.retrySnapshots(now, out);
+      duties.advanceMembers(now, out);
     }
   }
 
-  private void configure(Configuration next, Now now, Effects out) {
+  /** The heartbeat also tells the learners which slots are decided. */
+  @Override
+  public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
+    long round = heartbeats.round();
+    long age = heartbeats.quorumAgeNanos(now);
+    for (Peer peer : peers.all()) {
+      Alive alive = new Alive(log.promised(), log.last(), log.commit(), round, age, peer.round());
+      out.send(new Outgoing(peer.node(), alive));
+    }
+  }
+
+  @Override
+  public void configure(Configuration next, Now now, Effects out) {
     out.trace(new Trace.Noted("paxos members", "from now on: " + next));
-    log.appendControl(EntryKind.CONFIGURATION, next.encode(), now);
-    uncommittedBytes += sizeOf(log.last());
+    duties.onAppended(log.appendControl(EntryKind.CONFIGURATION, next.encode(), now));
     follow(now);
-    propose(log.last(), out);
+    sendAccept(log.last(), out);
   }
 
-  /** A sign of life, which also tells what is decided. */
-  private void beginRound(Now now, Effects out) {
-    rounds.begin(log.commit(), now.monotonicNanos());
-    long age = rounds.confirmedAgeNanos(now.monotonicNanos());
-    for (Peer peer : peers) {
-      out.send(
-          new Outgoing(
-              peer.node(),
-              new Alive(
-                  log.promised(), log.last(), log.commit(), rounds.round(), age, peer.round())));
-    }
-    confirmRound(now, out);
+  @Override
+  public void answerRead(NodeId follower, long requestId, long slot, Effects out) {
+    out.send(new Outgoing(follower, new ReadIndexReply(log.promised(), requestId, slot)));
   }
 
-  private Configuration deciding() {
-    return log.deciders().behind(log.commit());
+  @Override
+  public List<NodeId> successors() {
+    return peers.remainingVoters();
   }
 
-  private void confirmRound(Now now, Effects out) {
-    rounds.confirm(quorums.reached(deciding(), this::roundOf), out);
-    if (rounds.wantsRound()) {
-      beginRound(now, out);
-    }
+  @Override
+  public void transferTo(NodeId successor, Effects out) {
+    out.send(new Outgoing(successor, new TakeOver(log.promised())));
   }
 
-  private long roundOf(NodeId voter) {
-    Peer peer = of(voter);
-    return peer != null ? peer.round() : voter.equals(self) ? rounds.round() : 0;
-  }
-
-  void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    rounds.onRead(readId, consistency, log.commit(), now.monotonicNanos(), out);
-    if (rounds.wantsRound()) {
-      beginRound(now, out);
-    }
-  }
-
-  void onReadIndex(NodeId from, long requestId, Now now, Effects out) {
-    rounds.addAsked(from, requestId);
-    if (rounds.wantsRound()) {
-      beginRound(now, out);
-    }
-  }
-
-  /** Its own log needs a snapshot, which only a leader sends: lets another one lead. */
-  void yieldTo(NodeId successor, Now now, Effects out) {
-    if (!handover.isRunning() && of(successor) != null) {
-      handover.begin(successor, LeadershipTransfer.UNASKED, now, out);
-      advanceHandover(out);
-    }
-  }
-
-  /** Last slot that every acceptor has which was heard of late. */
-  long livePeersHave(Now now) {
-    long have = log.commit();
-    for (Peer peer : peers) {
-      if (isAliveAt(peer, now.monotonicNanos())) {
-        have = Math.min(have, peer.through());
-      }
-    }
-    return have;
-  }
-
-  /** Begins to hand leadership to {@code wanted}, or to whoever is furthest. */
-  void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
-    if (!handover.isGranted(requestId, self, wanted, out)) {
-      return;
-    }
-    Configuration current = log.configurations().current();
-    Peer target =
-        wanted == null ? mostSuitable(now) : current.staysVoter(wanted) ? of(wanted) : null;
-    if (target == null) {
-      LeadershipTransfer.refuse(requestId, wanted, out);
-      return;
-    }
-    handover.begin(target.node(), requestId, now, out);
-    advanceHandover(out);
-  }
-
-  private @Nullable Peer mostSuitable(Now now) {
-    Peer best = null;
-    for (Peer peer : peers) {
-      boolean fit =
-          log.configurations().current().staysVoter(peer.node())
-              && isAliveAt(peer, now.monotonicNanos());
-      if (fit && (best == null || isFitter(peer, best))) {
-        best = peer;
-      }
-    }
-    return best;
-  }
-
-  private boolean isFitter(Peer peer, Peer than) {
-    boolean full = fullDisks.has(peer.node());
-    return full == fullDisks.has(than.node()) ? peer.through() > than.through() : !full;
-  }
-
-  private boolean isAliveAt(Peer peer, long nanos) {
-    return nanos - peer.contactNanos() < patienceNanos;
-  }
-
-  private void countDisks(Now now) {
-    fullDisks.count(
-        voter -> {
-          Peer peer = of(voter);
-          return peer != null && isAliveAt(peer, now.monotonicNanos());
-        },
-        holds -> quorums.reached(deciding(), node -> holds.test(node) ? 1 : 0) == 1);
-  }
-
-  /** Whether a member is to get no entries: its disk is full, and the others are enough. */
-  boolean spares(Peer peer) {
-    return fullDisks.spares(peer.node());
-  }
-
-  /** A member's disk has lost entries, or is another one: what it said no longer counts. */
+  /** Discards what an acceptor has reported, because its disk has lost entries or was replaced. */
   void forget(Peer peer, Now now) {
     peer.forget();
-    if (fullDisks.hear(peer.node(), false)) {
-      countDisks(now);
-    }
+    peers.reportDisk(peer.node(), false, now);
   }
 
-  /** Which disks must get room before anything can be decided; empty if none. */
-  String withoutRoom() {
-    return fullDisks.withoutRoom();
+  LeaderDuties<Peer> duties() {
+    return duties;
   }
 
-  /** Tells its successor once that has the whole log. Rule: Drop the lease with a handover. */
-  private void advanceHandover(Effects out) {
-    NodeId awaited = handover.awaited();
-    Peer target = awaited == null ? null : of(awaited);
-    if (target != null && target.through() == log.last()) {
-      handover.tell();
-      rounds.forfeitLease();
-      out.send(new Outgoing(target.node(), new TakeOver(log.promised())));
-    }
-  }
-
-  /** Does what time asks for. */
-  void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
-    if (handover.endIfLate(now, out)) {
-      resignation = "its disk does not answer, is full, or is damaged";
-    }
-    fullDisks.hear(self, diskFull);
-    countDisks(now);
-    Peer successor =
-        (diskStalled || fullDisks.yields()) && !handover.isRunning() ? mostSuitable(now) : null;
-    if (successor != null) {
-      handover.begin(successor.node(), LeadershipTransfer.UNASKED, now, out);
-      advanceHandover(out);
-    }
-    long heard = quorums.reached(deciding(), voter -> contactOf(voter, now.monotonicNanos()));
-    if (silence.isTooLong(heard, heartbeatAtNanos, now)) {
-      resignation = "heard no quorum for too long";
-    }
-    if (resignation != null || now.monotonicNanos() < heartbeatAtNanos) {
-      return;
-    }
-    heartbeatAtNanos = now.monotonicNanos() + heartbeatNanos;
-    beginRound(now, out);
-    for (Peer peer : peers) {
-      SnapshotTransfer transfer = peer.transfer();
-      if (now.monotonicNanos() - peer.contactNanos() > 8 * patienceNanos) {
-        peer.transfer(null); // else the log would be kept for the dead; who returns asks again
-      } else if (transfer != null) {
-        transfer.tick(patienceNanos, now, out);
-      }
-    }
-    advanceMembers(now, out);
-  }
-
-  private long contactOf(NodeId voter, long nowNanos) {
-    Peer peer = of(voter);
-    return peer != null ? peer.contactNanos() : nowNanos;
-  }
-
-  /** Ends: refuses what waits. What was proposed may or may not survive. */
-  void end(Effects out) {
-    rounds.refuseAll(Refusal.notLeader(null), out);
-    members.end(out);
-    handover.end(out);
-  }
-
-  /** What is known of the others. */
-  List<ReplicaStatus.Peer> report(long nowNanos) {
-    List<ReplicaStatus.Peer> report = new ArrayList<>();
-    for (Peer peer : peers) {
-      report.add(
-          new ReplicaStatus.Peer(
-              peer.node(),
-              peer.transfer() != null ? "snapshot" : "accept",
-              peer.through(),
-              nowNanos - peer.contactNanos()));
-    }
-    return report;
+  Followers<Peer> peers() {
+    return peers;
   }
 }

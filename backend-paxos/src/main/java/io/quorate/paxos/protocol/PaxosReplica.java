@@ -3,20 +3,16 @@
 package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
@@ -25,6 +21,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.Defects;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.LogRepair;
+import io.quorate.core.quorum.RequestRouter;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -48,9 +45,6 @@ import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import io.quorate.paxos.message.PaxosMessage.ToLeader;
 import io.quorate.paxos.protocol.log.PaxosLog;
-import java.util.Collections;
-import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +64,7 @@ public final class PaxosReplica implements ReplicaCore {
   private final PaxosLog log;
   private final SoftState state;
   private final Quorums quorums;
-  private final AdaptiveTimeout patience;
+  private final AdaptiveTimeout timeout;
   private final Proposer proposer;
   private final Acceptor acceptor;
   private final Learner learner;
@@ -78,9 +72,8 @@ public final class PaxosReplica implements ReplicaCore {
   private final Compaction compaction;
   private final Recovery recovery;
   private final LogRepair repair;
-  private final ForwardedReads forwardedReads;
+  private final RequestRouter router;
   private @Nullable Leader leader;
-  private @Nullable Configuration toldMembers;
   private long applied;
   private Now lastNow = new Now(0, 0);
 
@@ -98,14 +91,14 @@ public final class PaxosReplica implements ReplicaCore {
             pipeline.aheadBytesMax());
     this.state = new SoftState(self);
     this.quorums = new Quorums(config.acceptQuorum());
-    this.patience =
+    this.timeout =
         new AdaptiveTimeout(
             timing.electionTimeoutMin().toNanos(),
             timing.electionTimeoutMax().toNanos(),
             timing.patienceMax().toNanos(),
             heartbeatNanos);
     long nonce = seat.random().nextLong();
-    this.proposer = new Proposer(config, log, state, quorums, patience, seat.random(), nonce);
+    this.proposer = new Proposer(config, log, state, quorums, timeout, seat.random(), nonce);
     this.acceptor = new Acceptor(log, state);
     this.compaction = new Compaction(log);
     this.learner = new Learner(log, state, heartbeatNanos);
@@ -113,13 +106,14 @@ public final class PaxosReplica implements ReplicaCore {
     this.recovery = new Recovery(log, state, nonce, heartbeatNanos);
     this.repair =
         new LogRepair("paxos repair", log, state, new RepairMessages(log), 2 * heartbeatNanos);
-    this.forwardedReads =
+    ForwardedReads reads =
         new ForwardedReads(
             (to, requestId, out) ->
                 out.send(new Outgoing(to, new ReadIndex(log.promised(), requestId))),
             timing.electionTimeoutMax().toNanos(),
             heartbeatNanos,
             seat.random().nextLong() >>> 2);
+    this.router = new RequestRouter("paxos", config.leases().reads(), log, state, reads);
   }
 
   @Override
@@ -143,7 +137,7 @@ public final class PaxosReplica implements ReplicaCore {
     proposer.start(now);
     proposer.follow(null, "started", now, out);
     log.flush(now, out);
-    tellMembers(out);
+    announceMembers(out);
   }
 
   @Override
@@ -152,8 +146,8 @@ public final class PaxosReplica implements ReplicaCore {
     switch (event) {
       case Event.Tick tick -> onTick(now, out);
       case Event.Received received -> onReceived(received.from(), received, now, out);
-      case Event.Submitted submitted -> onSubmitted(submitted, now, out);
-      case Event.ReadRequested read -> onRead(read.readId(), read.consistency(), now, out);
+      case Event.Submitted submitted -> router.onSubmitted(submitted, now, out);
+      case Event.ReadRequested read -> router.onRead(read, now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Loaded loaded when loaded.loadId() == Proposer.PREDECESSOR_LOAD ->
           loaded.entries().forEach(log::readBack);
@@ -165,11 +159,12 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot());
       case Event.SnapshotChunk chunk -> {
         Leader leading = leader;
-        supplier.onChunkRead(leading == null ? null : leading.of(chunk.to()), chunk, now, out);
+        supplier.onChunkRead(
+            leading == null ? null : leading.peers().find(chunk.to()), chunk, now, out);
       }
       case Event.SnapshotReceived received -> learner.onWritten(received, applied, now, out);
       case Event.Room room -> state.diskFull(!room.enough());
-      case Event.Admin admin -> onAdmin(admin, now, out);
+      case Event.Admin admin -> router.onAdmin(admin, now, out);
       case Event.Disconnected gone -> proposer.onDisconnected(gone.peer(), now);
       case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.ObjectDone done ->
@@ -185,7 +180,7 @@ public final class PaxosReplica implements ReplicaCore {
     resignIfDue(now, out);
     log.flush(now, out);
     log.evict();
-    tellMembers(out);
+    announceMembers(out);
     Check.that(
         (leader != null) == state.leads(),
         "role %s does not fit: %s",
@@ -213,31 +208,25 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
-  /** Asks for what is damaged; a leader that cannot get it lets others lead. */
+  /** Requests damaged entries. A leader that cannot get them yields. */
   private void repairLog(Now now, Effects out) {
     repair.tick(now, out);
     Leader leading = leader;
     NodeId successor = repair.takeSuccessor();
     if (leading != null && successor != null) {
-      leading.yieldTo(successor, now, out);
+      leading.duties().yieldTo(successor, now, out);
     }
   }
 
-  /** Last slot that neither the state machine needs any more, nor an acceptor that it feeds. */
+  /** Returns the last slot that neither the state machine nor a live acceptor still needs. */
   private long unneeded(Now now) {
     Leader leading = leader;
-    return leading == null ? applied : Math.min(applied, leading.livePeersHave(now));
+    return leading == null ? applied : Math.min(applied, leading.peers().commonSlot(now));
   }
 
   /** The log names whom to connect to, decided or not. */
-  @SuppressWarnings(
-      "ReferenceEquality") // asked after each event; an equal one told twice is no harm
-  private void tellMembers(Effects out) {
-    Configuration inForce = log.deciders().widest();
-    if (inForce != toldMembers) {
-      toldMembers = inForce;
-      out.members(inForce);
-    }
+  private void announceMembers(Effects out) {
+    router.announceMembers(log.deciders().widest(), out);
   }
 
   private void onTick(Now now, Effects out) {
@@ -246,9 +235,7 @@ public final class PaxosReplica implements ReplicaCore {
       leading.tick(diskStalled(now), state.diskFull(), now, out);
       return;
     }
-    if (now.monotonicNanos() >= forwardedReads.deadlineNanos()) {
-      forwardedReads.tick(state.leader(), now, out);
-    }
+    router.tick(now, out);
     if (now.monotonicNanos() >= proposer.deadlineNanos()) {
       proposer.tick(diskStalled(now), now, out);
     }
@@ -317,7 +304,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   /** Why a proposer gets no promise; null if it gets one. */
   private @Nullable String againstPromise(NodeId from, Prepare question, Now now) {
-    if (state.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())
+    if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())
         && !question.insists()
         && !from.equals(state.leader())) {
       return "a leader was heard just now";
@@ -351,12 +338,12 @@ public final class PaxosReplica implements ReplicaCore {
 
   private void onFetch(NodeId from, Fetch question, Now now, Effects out) {
     Leader leading = leader;
-    Peer peer = leading == null ? null : leading.of(from);
+    Peer peer = leading == null ? null : leading.peers().find(from);
     if (question.ballot() != log.promised()) {
       out.trace(new Trace.Ignored(from, question.name(), "of ballot " + question.ballot()));
     } else if (leading != null && peer != null) {
-      peer.contact(now.monotonicNanos());
-      if (!leading.spares(peer)) {
+      peer.heard(now);
+      if (!leading.peers().isPaused(peer)) {
         supplier.propose(peer, question, now, out);
       }
     } else if (from.equals(log.promisedTo()) && state.isWhole()) {
@@ -391,67 +378,37 @@ public final class PaxosReplica implements ReplicaCore {
       }
       case SnapshotChunk chunk -> learner.onChunk(from, chunk, applied, out);
       case TakeOver order -> proposer.onTakeOver(from, diskStalled(now), now, out);
-      case ReadIndexReply reply -> {
-        if (!forwardedReads.onReply(from, reply.requestId(), reply.slot(), now, out)) {
-          out.trace(new Trace.Ignored(from, reply.name(), "the question was repeated or given up"));
-        }
-      }
+      case ReadIndexReply reply ->
+          router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
     }
   }
 
   private void toLeader(NodeId from, ToLeader message, Now now, Effects out) {
     Leader leading = leader;
-    Peer peer = leading == null ? null : leading.of(from);
+    Peer peer = leading == null ? null : leading.peers().find(from);
     if (leading == null || peer == null || message.ballot() != log.promised()) {
       out.trace(new Trace.Ignored(from, message.name(), "not to the leader of this ballot"));
       return;
     }
-    peer.contact(now.monotonicNanos());
+    peer.heard(now);
     switch (message) {
       case Accepted answer -> leading.onAccepted(peer, answer, now, out);
-      case SnapshotAck ack -> supplier.onSnapshotAck(peer, ack, now, out);
+      case SnapshotAck ack ->
+          peer.onSnapshotAck(ack.name(), ack.snapshotId(), ack.nextOffset(), now, out);
       case SnapshotWanted wanted -> supplier.onSnapshotWanted(peer, wanted.slot(), now, out);
-      case ReadIndex question -> leading.onReadIndex(from, question.requestId(), now, out);
+      case ReadIndex question ->
+          leading.duties().heartbeats().onForwardedRead(from, question.requestId(), now, out);
     }
   }
 
   private void onRecall(NodeId from, Recall question, Now now, Effects out) {
     Leader leading = leader;
-    Peer peer = leading == null ? null : leading.of(from);
+    Peer peer = leading == null ? null : leading.peers().find(from);
     if (leading != null && peer != null) {
       leading.forget(peer, now);
     }
     long last = peer == null ? -1 : log.last();
     out.send(new Outgoing(from, new Recollection(proposer.highest(), question.nonce(), last)));
-  }
-
-  private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
-    Leader leading = leader;
-    if (leading == null) {
-      out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
-    } else {
-      leading.onSubmitted(submitted.proposal(), now, out);
-    }
-  }
-
-  private void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    Leader leading = leader;
-    if (consistency instanceof ReadConsistency.Lease && !config.leases().reads()) {
-      out.rejectRead(
-          readId,
-          Refusal.of(RefusalCode.UNSUPPORTED, "lease reads are off (quorate.paxos.lease-reads)"));
-    } else if (leading != null) {
-      leading.onRead(readId, consistency, now, out);
-    } else {
-      forwardedReads.onRead(
-          readId,
-          consistency,
-          state.leader(),
-          log.commit(),
-          state.staleNanos(now.monotonicNanos()),
-          now,
-          out);
-    }
   }
 
   private void onPersisted(long token, Now now, Effects out) {
@@ -465,45 +422,27 @@ public final class PaxosReplica implements ReplicaCore {
   private void onSnapshotSaved(SnapshotRef snapshot) {
     Leader leading = leader;
     long pinned = Long.MAX_VALUE;
-    for (Peer peer : leading == null ? List.<Peer>of() : leading.peers()) {
-      pinned = Math.min(pinned, peer.pinned(snapshot.slot(), state.diskFull()));
+    if (leading != null) {
+      pinned = leading.peers().pinnedSlot(snapshot.slot(), state.diskFull(), peer -> true);
     }
     compaction.compact(snapshot, state.diskFull(), pinned);
   }
 
-  private void onAdmin(Event.Admin admin, Now now, Effects out) {
-    Leader leading = leader;
-    switch (admin.command()) {
-      case AdminCommand.TransferLeadership transfer when leading != null ->
-          leading.onTransfer(admin.requestId(), transfer.target(), now, out);
-      case AdminCommand.ChangeMembers wanted when leading != null ->
-          leading.onChangeMembers(admin.requestId(), wanted.request(), now, out);
-      case AdminCommand.Leave leave -> out.adminDone(admin.requestId(), null); // it stays a member
-      case AdminCommand.TakeSnapshot snapshot ->
-          out.adminDone(
-              admin.requestId(),
-              Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
-      default -> out.adminDone(admin.requestId(), Refusal.notLeader(state.leader()));
-    }
-  }
-
   private void lead(Now now, Effects out) {
     proposer.lead(out);
-    forwardedReads.refuseAll(out);
-    leader = new Leader(config, log, quorums, self, patience, now, out);
+    leader = new Leader(config, log, quorums, self, timeout, now);
+    router.lead(leader.duties(), out);
+    leader.start(now, out);
   }
 
   private void endLeadership(Effects out) {
-    Leader leading = leader;
-    if (leading != null) {
-      leading.end(out);
-      leader = null;
-    }
+    router.stepDown(out);
+    leader = null;
   }
 
   private void resignIfDue(Now now, Effects out) {
     Leader leading = leader;
-    String why = leading == null ? null : leading.resignation();
+    String why = leading == null ? null : leading.duties().resignation();
     if (why != null) {
       endLeadership(out);
       proposer.follow(null, why, now, out);
@@ -515,21 +454,19 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     long role =
         leading != null
-            ? leading.deadlineNanos()
-            : Math.min(proposer.deadlineNanos(), forwardedReads.deadlineNanos());
+            ? leading.duties().heartbeats().deadlineNanos()
+            : Math.min(proposer.deadlineNanos(), router.deadlineNanos());
     return Math.min(role, repair.deadlineNanos());
   }
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    Leader leading = leader;
-    return leading != null && leading.saturated();
+    return router.saturated();
   }
 
   @Override
   public String withoutRoom() {
-    Leader leading = leader;
-    return leading == null ? "" : leading.withoutRoom();
+    return router.withoutRoom();
   }
 
   @Override
@@ -539,30 +476,9 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public ReplicaStatus status() {
-    Leader leading = leader;
-    return new ReplicaStatus(
-        self,
-        state.role(),
-        state.phase(),
-        log.promised(),
-        state.leader(),
-        state.isWhole() ? state.reason() : recovery.reason(),
-        log.base().slot() + 1,
-        log.last(),
-        log.durable(),
-        log.commit(),
-        leading == null ? List.of() : leading.report(lastNow.monotonicNanos()),
-        details());
-  }
-
-  private SortedMap<String, String> details() {
     TreeMap<String, String> details = new TreeMap<>();
-    details.put("patience", patience.describe(lastNow));
     details.put("accepted_ahead", Integer.toString(log.beyond(log.promised()).size()));
-    if (!log.faulty().isEmpty() || log.faulty().repaired() > 0) {
-      details.put("faulty_slots", Integer.toString(log.faulty().size()));
-      details.put("repaired_slots", Long.toString(log.faulty().repaired()));
-    }
-    return Collections.unmodifiableSortedMap(details);
+    String reason = state.isWhole() ? state.reason() : recovery.reason();
+    return router.status(state.phase(), reason, details, timeout, lastNow);
   }
 }

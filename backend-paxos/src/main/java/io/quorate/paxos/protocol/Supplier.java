@@ -10,7 +10,6 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
@@ -18,7 +17,6 @@ import io.quorate.paxos.message.PaxosMessage.Fetched;
 import io.quorate.paxos.message.PaxosMessage.Mend;
 import io.quorate.paxos.message.PaxosMessage.Mended;
 import io.quorate.paxos.message.PaxosMessage.Place;
-import io.quorate.paxos.message.PaxosMessage.SnapshotAck;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.ArrayList;
@@ -71,15 +69,15 @@ final class Supplier {
   /** A leader proposes again what an acceptor has missed. */
   void propose(Peer peer, Fetch question, Now now, Effects out) {
     long from = question.from();
-    SnapshotTransfer transfer = peer.transfer();
+    SnapshotRef sending = peer.snapshot();
     if (from <= log.base().slot()) {
-      if (transfer == null || transfer.snapshot().slot() < log.base().slot()) {
+      if (sending == null || sending.slot() < log.base().slot()) {
         sendSnapshot(peer, now, out);
       }
       return;
     }
-    if (transfer != null && from > transfer.snapshot().slot()) {
-      peer.transfer(null);
+    if (sending != null && from > sending.slot()) {
+      peer.endSnapshot();
     }
     if (from > log.last()) {
       return;
@@ -165,7 +163,7 @@ final class Supplier {
   /** What a follower has yet to apply is damaged there, and gone elsewhere. */
   void onSnapshotWanted(Peer peer, long slot, Now now, Effects out) {
     SnapshotRef newest = log.snapshot();
-    if (peer.transfer() == null && newest != null && newest.slot() >= slot) {
+    if (peer.snapshot() == null && newest != null && newest.slot() >= slot) {
       sendSnapshot(peer, now, out);
     }
   }
@@ -174,18 +172,16 @@ final class Supplier {
     SnapshotRef newest = log.snapshot();
     if (newest != null) {
       out.trace(new Trace.Noted("paxos snapshot", peer.node() + " is sent " + newest));
-      peer.transfer(
-          new SnapshotTransfer(peer.node(), newest, config.snapshots().chunkBytes(), now, out));
+      peer.startSnapshot(newest, config.snapshots().chunkBytes(), now, out);
     }
   }
 
   /** A part of a snapshot was read. */
   void onChunkRead(@Nullable Peer peer, Event.SnapshotChunk chunk, Now now, Effects out) {
-    SnapshotTransfer transfer = peer == null ? null : peer.transfer();
-    if (peer == null || transfer == null || !transfer.snapshot().equals(chunk.snapshot())) {
-      return; // it caught up, or another leadership asked for it
+    if (peer == null) {
+      return;
     }
-    switch (transfer.onRead(chunk.offset(), chunk.bytes(), now)) {
+    switch (peer.onChunkRead(chunk, now)) {
       case NEXT ->
           out.send(
               new Outgoing(
@@ -193,20 +189,12 @@ final class Supplier {
                   new SnapshotChunk(
                       log.promised(), chunk.snapshot(), chunk.offset(), chunk.bytes())));
       case GONE -> {
-        peer.transfer(null);
+        peer.endSnapshot();
         if (!chunk.snapshot().equals(log.snapshot())) {
           sendSnapshot(peer, now, out);
         }
       }
       case NOT_AWAITED -> {}
-    }
-  }
-
-  /** A part of a snapshot has arrived. */
-  void onSnapshotAck(Peer peer, SnapshotAck ack, Now now, Effects out) {
-    SnapshotTransfer transfer = peer.transfer();
-    if (transfer == null || !transfer.onAck(ack.snapshotId(), ack.nextOffset(), now, out)) {
-      out.trace(new Trace.Ignored(peer.node(), ack.name(), "no such chunk is awaited"));
     }
   }
 }

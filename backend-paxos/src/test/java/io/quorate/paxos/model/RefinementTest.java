@@ -81,9 +81,9 @@ final class RefinementTest extends RefinementSuite {
         arguments(
             SourceMutant.named("count what the own disk lacks")
                 .replace(
-                    PROTOCOL + "Leader",
-                    "peer != null ? peer.through() : node.equals(self) ? log.durable() : 0",
-                    "peer != null ? peer.through() : log.last()"),
+                    "io.quorate.core.quorum.Followers",
+                    "node.equals(self) ? log.durable() : 0",
+                    "log.last()"),
             "to Count"));
   }
 }

@@ -147,16 +147,16 @@ final class PaxosMutants {
   static SourceMutant ownDiskNotAwaited() {
     return mutant(
         "count what is not durable (rule: Promise only what is durable)",
-        LEADER,
-        "peer != null ? peer.through() : node.equals(self) ? log.durable() : 0",
-        "peer != null ? peer.through() : log.last()");
+        "io.quorate.core.quorum.Followers",
+        "node.equals(self) ? log.durable() : 0",
+        "log.last()");
   }
 
   /** A leader goes on with its lease although somebody may lead at any time. */
   static SourceMutant leaseKept() {
     return mutant(
         "keep a lease after a handover (rule: Drop the lease with a handover)",
-        LEADER,
+        "io.quorate.core.quorum.LeaderDuties",
         "rounds.forfeitLease();",
         "");
   }

@@ -3,20 +3,16 @@
 package io.quorate.raft.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
@@ -24,7 +20,9 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.Defects;
 import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.LoadIds;
 import io.quorate.core.quorum.LogRepair;
+import io.quorate.core.quorum.RequestRouter;
 import io.quorate.core.quorum.RoundEchoes;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage;
@@ -58,37 +56,38 @@ import io.quorate.raft.protocol.repair.EntrySupplier;
 import io.quorate.raft.protocol.replication.AppendHandler;
 import io.quorate.raft.protocol.replication.Progress;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Raft replica: knows the rules about terms (§5.1) and hands everything else to whom it
- * concerns. Each step ends with at most one write, which holds back what may leave only after it.
+ * One Raft replica. It applies the rules for all servers in Figure 2 (§5.1) and dispatches each
+ * input. A step ends with at most one write, which holds back the messages that depend on it.
  *
- * <p>Invariants: a {@link Leadership} exists exactly while the phase is {@code LEADER}; no message
- * of another term than the current one reaches a handler, apart from questions before a vote.
+ * <p>Invariants: a {@link Leadership} exists exactly while the phase is {@code LEADER}. Handlers
+ * see only messages of the current term, except for pre-votes and term queries.
  */
 public final class RaftReplica implements ReplicaCore {
   private final RaftConfig config;
   private final NodeId self;
   private final RaftLog log;
   private final SoftState state;
-  private final AdaptiveTimeout patience;
+  private final AdaptiveTimeout timeout;
   private final Elections elections;
   private final AppendHandler appends;
-  private final ForwardedReads forwardedReads;
+  private final RequestRouter router;
   private final RoundEchoes echoes = new RoundEchoes();
   private final Snapshots snapshots;
   private final HeadRepair headRepair;
   private final LogRepair repair;
   private final EntryRepair entryRepair;
   private final EntrySupplier supplier;
+  private final LoadIds loads = new LoadIds();
   private final long liveNanos;
 
   private @Nullable Leadership leadership;
-  private long lastLoadId;
   private long applied;
   private Now lastNow = new Now(0, 0);
-  private @Nullable Configuration toldMembers;
 
   /** Makes the core of one replica; it does nothing before {@link #restore}. */
   public RaftReplica(Seat seat, RaftConfig config) {
@@ -98,7 +97,7 @@ public final class RaftReplica implements ReplicaCore {
         new RaftLog(Configuration.ofVoters(seat.members()), config.pipeline().logWindowBytes());
     this.state = new SoftState(self);
     RaftConfig.Timing timing = config.timing();
-    this.patience =
+    this.timeout =
         new AdaptiveTimeout(
             timing.electionTimeoutMin().toNanos(),
             timing.electionTimeoutMax().toNanos(),
@@ -106,16 +105,17 @@ public final class RaftReplica implements ReplicaCore {
             timing.heartbeatInterval().toNanos());
     this.appends = new AppendHandler(log, state);
     this.liveNanos = timing.electionTimeoutMax().plus(timing.rest()).toNanos();
-    this.forwardedReads =
+    ForwardedReads reads =
         new ForwardedReads(
             (leader, requestId, out) ->
                 out.send(new Outgoing(leader, new ReadIndex(log.term(), requestId))),
             timing.electionTimeoutMax().toNanos(),
             config.timing().heartbeatInterval().toNanos(),
             seat.random().nextLong() >>> 2);
+    this.router = new RequestRouter("raft", config.safeguards().leaseReads(), log, state, reads);
     this.snapshots = new Snapshots(config.snapshots(), log, state);
     long nonce = seat.random().nextLong();
-    this.elections = new Elections(config, log, state, patience, seat.random(), nonce);
+    this.elections = new Elections(config, log, state, timeout, seat.random(), nonce);
     this.headRepair = new HeadRepair(log, state, nonce, timing.heartbeatInterval().toNanos());
     this.repair =
         new LogRepair(
@@ -145,21 +145,18 @@ public final class RaftReplica implements ReplicaCore {
     elections.start(now);
     elections.announce(out);
     log.flush(now, out);
-    tellMembers(out);
+    announceMembers(out);
   }
 
   @Override
   public void step(Event event, Now now, Effects out) {
     lastNow = now;
-    Leadership awake = leadership;
-    if (awake != null && isNews(event)) {
-      awake.wake(now);
-    }
+    router.wake(event, message -> message instanceof AppendOk, now);
     switch (event) {
       case Event.Tick tick -> onTick(now, out);
       case Event.Received received -> onReceived(received.from(), received, now, out);
-      case Event.Submitted submitted -> onSubmitted(submitted, now, out);
-      case Event.ReadRequested read -> onRead(read.readId(), read.consistency(), now, out);
+      case Event.Submitted submitted -> router.onSubmitted(submitted, now, out);
+      case Event.ReadRequested read -> router.onRead(read, now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.Loaded loaded -> onLoaded(loaded, now, out);
@@ -170,14 +167,14 @@ public final class RaftReplica implements ReplicaCore {
       case Event.ObjectDone done ->
           throw new InvariantViolation("Raft asked nothing of an object store: " + done);
       case Event.Room room -> state.diskFull(!room.enough());
-      case Event.Admin admin -> onAdmin(admin, now, out);
+      case Event.Admin admin -> router.onAdmin(admin, now, out);
       case Event.Disconnected gone -> elections.onDisconnected(gone.peer(), now);
     }
     repairLog(now, out);
     resignIfDue(now, out);
     log.flush(now, out);
     log.evict();
-    tellMembers(out);
+    announceMembers(out);
     Check.that(
         (leadership != null) == (state.phase() == Phase.LEADER),
         "phase %s and leadership %s do not fit",
@@ -186,33 +183,15 @@ public final class RaftReplica implements ReplicaCore {
     Check.that(applied <= log.commit(), "applied %s beyond commit %s", applied, log.commit());
   }
 
-  /** Whether a group that rests should not, for a while: what only ends earlier work is none. */
-  private static boolean isNews(Event event) {
-    return switch (event) {
-      case Event.Tick tick -> false;
-      case Event.Persisted persisted -> false;
-      case Event.Applied applied -> false;
-      case Event.SnapshotSaved saved -> false;
-      case Event.Received received -> !(received.message() instanceof AppendOk);
-      default -> true;
-    };
-  }
-
   /** The latest configuration in the log is in force, committed or not (dissertation §4.1). */
-  @SuppressWarnings(
-      "ReferenceEquality") // asked after each event; an equal one told twice is no harm
-  private void tellMembers(Effects out) {
-    Configuration inForce = log.configurations().current();
-    if (inForce != toldMembers) {
-      toldMembers = inForce;
-      out.members(inForce);
-    }
+  private void announceMembers(Effects out) {
+    router.announceMembers(log.configurations().current(), out);
   }
 
-  /** Asks for what is damaged; a leader that cannot get it lets others lead. */
+  /** Requests damaged entries. A leader that cannot get them yields. */
   private void repairLog(Now now, Effects out) {
     if (repair.deadlineNanos() <= now.monotonicNanos()) {
-      entryRepair.tick(nextLoadId(), now, out);
+      entryRepair.tick(loads.next(), now, out);
     }
     Leadership leading = leadership;
     NodeId successor = repair.takeSuccessor();
@@ -224,16 +203,21 @@ public final class RaftReplica implements ReplicaCore {
       log.flush(now, out); // a truncation is a write of its own
       entryRepair.discard(out);
     } else if (leading != null && successor != null) {
-      leading.yieldTo(successor, now, out);
+      leading.duties().yieldTo(successor, now, out);
     }
   }
 
-  /** Last slot that neither the state machine needs any more, nor a follower that it feeds. */
+  /** Returns the last slot that neither the state machine nor a live follower still needs. */
   private long unneeded(Now now) {
     Leadership leading = leadership;
     return leading == null
         ? applied
-        : Math.min(applied, leading.replicator().liveFollowersHave(liveNanos, now));
+        : Math.min(applied, leading.followers().commonSlot(heardRecently(now)));
+  }
+
+  /** Selects the followers for which the leader retains log. */
+  private Predicate<Progress> heardRecently(Now now) {
+    return follower -> now.monotonicNanos() - follower.contactNanos() < liveNanos;
   }
 
   private void onTick(Now now, Effects out) {
@@ -242,9 +226,7 @@ public final class RaftReplica implements ReplicaCore {
       leading.tick(diskStalled(now), state.diskFull(), now, out);
       return;
     }
-    if (now.monotonicNanos() >= forwardedReads.deadlineNanos()) {
-      forwardedReads.tick(state.leader(), now, out);
-    }
+    router.tick(now, out);
     if (now.monotonicNanos() >= elections.deadlineNanos()) {
       elections.onTimeout(diskStalled(now), now, out);
     }
@@ -259,7 +241,8 @@ public final class RaftReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a message of Raft"));
       return;
     }
-    if (from.equals(self) || !(log.configurations().current().has(from) || isNews(from, message))) {
+    if (from.equals(self)
+        || !(log.configurations().current().has(from) || mayComeFromNewMember(from, message))) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
       return;
     }
@@ -288,10 +271,10 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /**
-   * Whoever leads, or wants to, may belong to a configuration that is not known here yet
-   * (dissertation §4.1): a replica that lags must be able to help it, and to hear of it.
+   * A leader or candidate may belong to a configuration that this replica does not know yet
+   * (dissertation §4.1). A lagging replica must still vote for it and learn from it.
    */
-  private boolean isNews(NodeId from, RaftMessage message) {
+  private boolean mayComeFromNewMember(NodeId from, RaftMessage message) {
     return from.equals(state.leader())
         || message instanceof PreVote
         || message instanceof RequestVote
@@ -300,14 +283,14 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /**
-   * What answers a question that changes no term. Its sender may never hear of the present one: it
-   * asks only those for their votes whom it knows.
+   * Returns true for replies to requests that change no term. The sender may never learn the
+   * current term, because a candidate requests votes only from members that it knows.
    */
   private static boolean countsInAnyTerm(RaftMessage message) {
     return message instanceof TermReply || message instanceof PreVoteReply;
   }
 
-  /** Tells whoever believes to lead an earlier term, or asks for votes in one (§5.1). */
+  /** Sends the current term to a stale leader or candidate (§5.1). */
   private void onEarlierTerm(NodeId from, RaftMessage message, Effects out) {
     switch (message) {
       case Append append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
@@ -349,16 +332,13 @@ public final class RaftReplica implements ReplicaCore {
       case Append append -> onAppend(from, append, now, out);
       case SnapshotChunk chunk -> onSnapshotChunk(from, chunk, now, out);
       case TimeoutNow order -> onTimeoutNow(from, order, now, out);
-      case ReadIndexReply reply -> {
-        if (!forwardedReads.onReply(from, reply.requestId(), reply.slot(), now, out)) {
-          out.trace(new Trace.Ignored(from, reply.name(), "the question was repeated or given up"));
-        }
-      }
+      case ReadIndexReply reply ->
+          router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
       case RepairGoal goal -> headRepair.onGoal(from, goal, out);
       case StaleTerm notice ->
           out.trace(new Trace.Ignored(from, notice.name(), "that term is known by now"));
       case ToLeader told -> toLeader(from, told, now, out);
-      case FetchEntries ask -> supplier.onFetch(from, ask, nextLoadId(), out);
+      case FetchEntries ask -> supplier.onFetch(from, ask, loads.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, unneeded(now), now, out);
       case TermQuery question -> throw new AssertionError("answered before terms are compared");
       case TermReply reply -> {
@@ -370,19 +350,12 @@ public final class RaftReplica implements ReplicaCore {
 
   private void toLeader(NodeId from, ToLeader message, Now now, Effects out) {
     Leadership leading = leadership;
-    Progress follower = leading == null ? null : leading.replicator().of(from);
+    Progress follower = leading == null ? null : leading.followers().find(from);
     if (leading == null || follower == null) {
       out.trace(new Trace.Ignored(from, message.name(), "not the leader of this term"));
       return;
     }
-    switch (message) {
-      case AppendOk ok -> leading.onAppendOk(follower, ok, now, out);
-      case AppendReject reject -> leading.onAppendReject(follower, reject, now, out);
-      case SnapshotAck ack -> leading.onSnapshotAck(follower, ack, now, out);
-      case ReadIndex question -> leading.onReadIndex(from, question, now, out);
-      case RepairQuery query -> leading.onRepairQuery(follower, query, now, out);
-      case SnapshotWanted wanted -> leading.onSnapshotWanted(follower, wanted, now, out);
-    }
+    leading.onMessage(follower, message, now, out);
   }
 
   private void onAppend(NodeId from, Append append, Now now, Effects out) {
@@ -413,44 +386,13 @@ public final class RaftReplica implements ReplicaCore {
     }
   }
 
-  private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
-    Leadership leading = leadership;
-    if (leading == null) {
-      out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
-    } else {
-      leading.onSubmitted(submitted.proposal(), now, out);
-    }
-  }
-
-  private void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    if (consistency instanceof ReadConsistency.Lease && !config.safeguards().leaseReads()) {
-      out.rejectRead(
-          readId,
-          Refusal.of(RefusalCode.UNSUPPORTED, "lease reads are off (quorate.raft.lease-reads)"));
-      return;
-    }
-    Leadership leading = leadership;
-    if (leading != null) {
-      leading.onRead(readId, consistency, now, out);
-      return;
-    }
-    forwardedReads.onRead(
-        readId,
-        consistency,
-        state.leader(),
-        log.commit(),
-        state.staleNanos(now.monotonicNanos()),
-        now,
-        out);
-  }
-
   private void onPersisted(long token, Now now, Effects out) {
-    boolean mended = log.persisted(token);
+    boolean repaired = log.persisted(token);
     Leadership leading = leadership;
     if (leading != null) {
-      leading.onDurable(now, out);
-      if (mended) {
-        leading.onMended(now, out);
+      leading.advanceCommit(now, out);
+      if (repaired) {
+        leading.onRepaired(now, out);
       }
       return;
     }
@@ -484,24 +426,17 @@ public final class RaftReplica implements ReplicaCore {
     long have = log.commit();
     long pinned = Long.MAX_VALUE;
     if (leading != null) {
-      have = leading.replicator().liveFollowersHave(liveNanos, now);
+      have = leading.followers().commonSlot(heardRecently(now));
       pinned =
-          leading.replicator().pinnedBySnapshots(snapshot.slot(), state.diskFull(), liveNanos, now);
+          leading.followers().pinnedSlot(snapshot.slot(), state.diskFull(), heardRecently(now));
     }
-    snapshots.compact(have, pinned, nextLoadId(), out);
-  }
-
-  private long nextLoadId() {
-    Leadership leading = leadership;
-    return leading == null ? ++lastLoadId : leading.replicator().nextLoadId();
+    snapshots.compact(have, pinned, loads.next(), out);
   }
 
   private void onChunkRead(Event.SnapshotChunk chunk, Now now, Effects out) {
     Leadership leading = leadership;
     if (leading != null) {
-      leading
-          .replicator()
-          .onChunkRead(chunk.to(), chunk.snapshot(), chunk.offset(), chunk.bytes(), now, out);
+      leading.replicator().onChunkRead(chunk, now, out);
     }
   }
 
@@ -513,50 +448,21 @@ public final class RaftReplica implements ReplicaCore {
     }
   }
 
-  private void onAdmin(Event.Admin admin, Now now, Effects out) {
-    switch (admin.command()) {
-      case AdminCommand.TransferLeadership transfer -> {
-        Leadership leading = leadership;
-        if (leading == null) {
-          out.adminDone(admin.requestId(), Refusal.notLeader(state.leader()));
-        } else {
-          leading.onTransfer(admin.requestId(), transfer.target(), now, out);
-        }
-      }
-      case AdminCommand.ChangeMembers wanted -> {
-        Leadership leading = leadership;
-        if (leading == null) {
-          out.adminDone(admin.requestId(), Refusal.notLeader(state.leader()));
-        } else {
-          leading.onChangeMembers(admin.requestId(), wanted.request(), now, out);
-        }
-      }
-      case AdminCommand.Leave leave -> out.adminDone(admin.requestId(), null); // it stays a member
-      case AdminCommand.TakeSnapshot snapshot ->
-          out.adminDone(
-              admin.requestId(),
-              Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
-    }
-  }
-
   private void lead(Now now, Effects out) {
     List<NodeId> voted = elections.lead(out);
-    forwardedReads.refuseAll(out);
-    leadership = new Leadership(config, log, patience, self, voted, lastLoadId, now, out);
+    leadership = new Leadership(config, log, self, timeout, loads, now);
+    router.lead(leadership.duties(), out);
+    leadership.start(voted, now, out);
   }
 
   private void endLeadership(Effects out) {
-    Leadership leading = leadership;
-    if (leading != null) {
-      lastLoadId = leading.lastLoadId();
-      leading.end(out);
-      leadership = null;
-    }
+    router.stepDown(out);
+    leadership = null;
   }
 
   private void resignIfDue(Now now, Effects out) {
     Leadership leading = leadership;
-    String why = leading == null ? null : leading.resignation();
+    String why = leading == null ? null : leading.duties().resignation();
     if (why != null) {
       out.trace(new Trace.Noted("raft §6.2 check quorum", "steps down: " + why));
       endLeadership(out);
@@ -569,21 +475,19 @@ public final class RaftReplica implements ReplicaCore {
     Leadership leading = leadership;
     long role =
         leading != null
-            ? leading.deadlineNanos()
-            : Math.min(elections.deadlineNanos(), forwardedReads.deadlineNanos());
+            ? leading.duties().heartbeats().deadlineNanos()
+            : Math.min(elections.deadlineNanos(), router.deadlineNanos());
     return Math.min(role, repair.deadlineNanos());
   }
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    Leadership leading = leadership;
-    return leading != null && leading.saturated();
+    return router.saturated();
   }
 
   @Override
   public String withoutRoom() {
-    Leadership leading = leadership;
-    return leading == null ? "" : leading.withoutRoom();
+    return router.withoutRoom();
   }
 
   @Override
@@ -593,7 +497,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public ReplicaStatus status() {
-    return new StatusReport(log, state, patience)
-        .status(state.headCertain() ? state.reason() : headRepair.reason(), leadership, lastNow);
+    String reason = state.headCertain() ? state.reason() : headRepair.reason();
+    return router.status(state.phaseWord(), reason, new TreeMap<>(), timeout, lastNow);
   }
 }

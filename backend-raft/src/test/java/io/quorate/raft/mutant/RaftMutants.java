@@ -270,7 +270,7 @@ final class RaftMutants {
   /** Needs a successor that is elected, and serves, before the old leader hears of it. */
   static SourceMutant leaseKeptAcrossTransfer() {
     return SourceMutant.named("keep a lease across transfer (rule: Drop the lease with a handover)")
-        .replace(LEADERSHIP, "rounds.forfeitLease();", "");
+        .replace("io.quorate.core.quorum.LeaderDuties", "rounds.forfeitLease();", "");
   }
 
   /** The lease is only checked if the request for a vote itself raises the term. */
@@ -385,9 +385,9 @@ final class RaftMutants {
             "change the members before the term's first entry (rule: Commit an entry of your term"
                 + " before reading)")
         .replace(
-            LEADERSHIP,
-            "members.refusal(wanted, !handover.isRunning() && rounds.isServable())",
-            "members.refusal(wanted, !handover.isRunning())");
+            "io.quorate.core.quorum.LeaderDuties",
+            "members.refusal(wanted, isReady(), now)",
+            "members.refusal(wanted, !transfer.isRunning(), now)");
   }
 
   /** Dissertation, §4.2.3: whoever misses the leader, as a removed replica does, deposes it. */

@@ -4,50 +4,41 @@ package io.quorate.vsr.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.Follower;
 import io.quorate.core.quorum.InFlight;
 
-/** What a primary knows of one backup. */
-final class Peer {
+/** The primary's record of one backup. */
+final class Peer extends Follower {
   private static final int OPS_MAX = 1024;
 
-  private final NodeId node;
   private final InFlight inFlight;
   private boolean asks;
   private long acknowledged;
   private long checkpoint;
-  private long round;
-  private long contactNanos;
+  private long missingOp;
   private long recoveryNonce;
   private long recoveryRound;
 
-  Peer(NodeId node, long bytesMax, long nowNanos) {
+  Peer(NodeId node, long bytesMax, Now now) {
+    super(node, now);
     this.inFlight = new InFlight(OPS_MAX, bytesMax);
-    this.node = node;
-    this.contactNanos = nowNanos;
   }
 
-  NodeId node() {
-    return node;
-  }
-
-  /** It has, durably and in the log of this view, every op up to here. */
-  long acknowledged() {
+  @Override
+  public long match() {
     return acknowledged;
+  }
+
+  @Override
+  protected String status(long lastSlot) {
+    return acknowledged == lastSlot ? "current" : "behind";
   }
 
   /** Last op that it can restore from a snapshot of its own. */
   long checkpoint() {
     return checkpoint;
-  }
-
-  /** Highest round that it echoed. */
-  long round() {
-    return round;
-  }
-
-  /** When it was last heard in this view. */
-  long contactNanos() {
-    return contactNanos;
   }
 
   /**
@@ -73,18 +64,20 @@ final class Peer {
     return asks || inFlight.isCrowd();
   }
 
-  void heard(long nowNanos) {
-    contactNanos = nowNanos;
-  }
-
-  void echoed(long ofRound) {
-    round = Math.max(round, ofRound);
-  }
-
   void acknowledge(long op, long itsCheckpoint) {
     acknowledged = Math.max(acknowledged, op);
     inFlight.acknowledge(op);
     checkpoint = Math.max(checkpoint, itsCheckpoint);
+    // An acknowledged op may be damaged there. Only its checkpoint shows that it lacks nothing.
+    SnapshotRef sending = snapshot();
+    if (sending != null && op >= sending.slot() && itsCheckpoint >= missingOp) {
+      endSnapshot();
+    }
+  }
+
+  /** Records the op in place of which it is sent a snapshot. */
+  void lacks(long op) {
+    missingOp = op;
   }
 
   /**

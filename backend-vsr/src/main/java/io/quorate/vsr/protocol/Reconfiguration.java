@@ -42,7 +42,7 @@ record Reconfiguration(VsrLog log, Group group) {
       return first;
     }
     if (leading != null) {
-      leading.meetMembers(now, out);
+      leading.updateMembers(now, out);
     }
     return 0;
   }

@@ -3,20 +3,16 @@
 package io.quorate.vsr.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
@@ -25,6 +21,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.Defects;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.LoadIds;
+import io.quorate.core.quorum.RequestRouter;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
@@ -44,7 +41,6 @@ import io.quorate.vsr.message.VsrMessage.RecoveryResponse;
 import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
-import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
 import io.quorate.vsr.protocol.group.Group;
 import io.quorate.vsr.protocol.group.Quorums;
@@ -58,6 +54,7 @@ import io.quorate.vsr.protocol.statetransfer.Supplier;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 import io.quorate.vsr.protocol.viewchange.Status;
 import io.quorate.vsr.protocol.viewchange.ViewChange;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +72,7 @@ public final class VsrReplica implements ReplicaCore {
   private final VsrLog log;
   private final Reconfiguration reconfiguration;
   private final SoftState state;
-  private final AdaptiveTimeout patience;
+  private final AdaptiveTimeout timeout;
   private final ViewChange viewChange;
   private final Missing missing;
   private final Following following;
@@ -84,7 +81,7 @@ public final class VsrReplica implements ReplicaCore {
   private final HeadRecovery recovery;
   private final Amnesia amnesia;
   private final OpRepair repair;
-  private final ForwardedReads reads;
+  private final RequestRouter router;
   private final LoadIds loads = new LoadIds();
 
   private @Nullable Primary primary;
@@ -111,13 +108,13 @@ public final class VsrReplica implements ReplicaCore {
     this.log = new VsrLog(founders, config.pipeline().logWindowBytes());
     this.reconfiguration = new Reconfiguration(log, group);
     this.state = new SoftState(self);
-    this.patience =
+    this.timeout =
         new AdaptiveTimeout(
             config.patienceMinNanos(),
             config.patienceMaxNanos(),
             config.timing().patienceMax().toNanos(),
             heartbeatNanos);
-    this.viewChange = new ViewChange(config, log, group, state, loads, patience, seat.random());
+    this.viewChange = new ViewChange(config, log, group, state, loads, timeout, seat.random());
     this.missing = new Missing(log, config.pipeline().aheadBytesMax(), heartbeatNanos);
     this.supplier = new Supplier(log, loads, config.pipeline().prepareBytesMax());
     this.checkpoints = new Checkpoints(log, loads, config.snapshots().retainSlots());
@@ -127,13 +124,14 @@ public final class VsrReplica implements ReplicaCore {
     this.repair = new OpRepair(log, group, 2 * heartbeatNanos);
     this.following =
         new Following(log, group, state, viewChange, missing, checkpoints, recovery, repair);
-    this.reads =
+    ForwardedReads reads =
         new ForwardedReads(
             (primary, requestId, out) ->
                 log.send(new Outgoing(primary, new ReadIndex(log.view(), requestId)), out),
             config.patienceMaxNanos(),
             heartbeatNanos,
             seat.random().nextLong() >>> 2);
+    this.router = new RequestRouter("vsr", config.safeguards().leaseReads(), log, state, reads);
   }
 
   @Override
@@ -159,15 +157,12 @@ public final class VsrReplica implements ReplicaCore {
   @Override
   public void step(Event event, Now now, Effects out) {
     lastNow = now;
-    Primary awake = primary;
-    if (awake != null && isNews(event)) {
-      awake.wake(now);
-    }
+    router.wake(event, message -> message instanceof PrepareOk || message instanceof CommitOk, now);
     switch (event) {
       case Event.Tick tick -> onTick(now, out);
       case Event.Received received -> onReceived(received.from(), received, now, out);
-      case Event.Submitted submitted -> onSubmitted(submitted, now, out);
-      case Event.ReadRequested read -> onRead(read.readId(), read.consistency(), now, out);
+      case Event.Submitted submitted -> router.onSubmitted(submitted, now, out);
+      case Event.ReadRequested read -> router.onRead(read, now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Loaded loaded -> onLoaded(loaded, now, out);
       case Event.Damaged damaged -> {
@@ -191,7 +186,7 @@ public final class VsrReplica implements ReplicaCore {
         state.diskFull(!room.enough());
         checkpoints.diskFull(!room.enough());
       }
-      case Event.Admin admin -> onAdmin(admin, now, out);
+      case Event.Admin admin -> router.onAdmin(admin, now, out);
       case Event.Disconnected gone -> viewChange.onDisconnected(gone.peer(), now);
     }
     settle(now, out);
@@ -205,19 +200,6 @@ public final class VsrReplica implements ReplicaCore {
     Check.that(applied <= log.commit(), "applied %s beyond commit %s", applied, log.commit());
   }
 
-  /** Whether a group that rests should not, for a while: what only ends earlier work is none. */
-  private static boolean isNews(Event event) {
-    return switch (event) {
-      case Event.Tick tick -> false;
-      case Event.Persisted persisted -> false;
-      case Event.Applied applied -> false;
-      case Event.SnapshotSaved saved -> false;
-      case Event.Received received ->
-          !(received.message() instanceof PrepareOk || received.message() instanceof CommitOk);
-      default -> true;
-    };
-  }
-
   /** What follows from the step, whatever it was. */
   private void settle(Now now, Effects out) {
     noticeView();
@@ -225,9 +207,10 @@ public final class VsrReplica implements ReplicaCore {
     Primary leading = primary;
     if (leading != null) {
       String why =
-          !log.faulty().isEmpty() && repair.stuck(Math.min(applied, leading.liveBackupsHave(now)))
+          !log.faulty().isEmpty()
+                  && repair.stuck(Math.min(applied, leading.duties().followers().commonSlot(now)))
               ? "an op of its log is damaged, and others have only snapshots of it"
-              : leading.resignation();
+              : leading.duties().resignation();
       if (why != null) {
         out.trace(new Trace.Noted("vsr §4.1 resigns", why));
         stepDown(out);
@@ -292,9 +275,7 @@ public final class VsrReplica implements ReplicaCore {
       leading.tick(diskStalled(now), state.diskFull(), now, out);
     }
     askIfDiskLost(now, out);
-    if (nowNanos >= reads.deadlineNanos()) {
-      reads.tick(state.primary(), now, out);
-    }
+    router.tick(now, out);
     if (nowNanos >= viewChange.deadlineNanos()) {
       viewChange.onTick(now, out);
       stepDownIfMoved(out);
@@ -379,11 +360,8 @@ public final class VsrReplica implements ReplicaCore {
         }
       }
       case OfPrimary told -> following.onMessage(from, told, applied, now, out);
-      case ReadIndexReply reply -> {
-        if (!reads.onReply(from, reply.requestId(), reply.op(), now, out)) {
-          out.trace(new Trace.Ignored(from, reply.name(), "the question was repeated or given up"));
-        }
-      }
+      case ReadIndexReply reply ->
+          router.onReadReply(from, reply.name(), reply.requestId(), reply.op(), now, out);
       case Prepares prepares -> following.onPrepares(from, prepares, now, out);
       case GetPrepares question -> onGetPrepares(from, question, now, out);
       case Recovery question -> onRecovery(from, question, now, out);
@@ -428,13 +406,7 @@ public final class VsrReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, message.name(), "not the primary of this view"));
       return;
     }
-    switch (message) {
-      case PrepareOk ok -> leading.onPrepareOk(from, ok, now, out);
-      case CommitOk ok -> leading.onCommitOk(from, ok, now, out);
-      case RequestStartView question -> leading.onRequestStartView(from, question, now, out);
-      case StateAck ack -> leading.onStateAck(from, ack, now, out);
-      case ReadIndex question -> leading.onReadIndex(from, question, now, out);
-    }
+    leading.onMessage(from, message, now, out);
   }
 
   private void onGetPrepares(NodeId from, GetPrepares question, Now now, Effects out) {
@@ -450,42 +422,11 @@ public final class VsrReplica implements ReplicaCore {
     }
   }
 
-  private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
-    Primary leading = primary;
-    if (leading == null) {
-      out.reject(submitted.proposal(), Refusal.notLeader(state.primary()));
-    } else {
-      leading.onSubmitted(submitted.proposal(), now, out);
-    }
-  }
-
-  private void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    if (consistency instanceof ReadConsistency.Lease && !config.safeguards().leaseReads()) {
-      out.rejectRead(
-          readId,
-          Refusal.of(RefusalCode.UNSUPPORTED, "lease reads are off (quorate.vsr.lease-reads)"));
-      return;
-    }
-    Primary leading = primary;
-    if (leading != null) {
-      leading.onRead(readId, consistency, now, out);
-      return;
-    }
-    reads.onRead(
-        readId,
-        consistency,
-        state.primary(),
-        log.commit(),
-        state.staleNanos(now.monotonicNanos()),
-        now,
-        out);
-  }
-
   private void onPersisted(long token, Now now, Effects out) {
     log.persisted(token);
     Primary leading = primary;
     if (leading != null) {
-      leading.onDurable(now, out);
+      leading.advanceCommit(now, out);
       return;
     }
     following.completeRecovery(now, out);
@@ -517,47 +458,18 @@ public final class VsrReplica implements ReplicaCore {
     }
   }
 
-  private void onAdmin(Event.Admin admin, Now now, Effects out) {
-    switch (admin.command()) {
-      case AdminCommand.TransferLeadership transfer -> {
-        Primary leading = primary;
-        if (leading == null) {
-          out.adminDone(admin.requestId(), Refusal.notLeader(state.primary()));
-        } else {
-          leading.onTransfer(admin.requestId(), transfer.target(), now, out);
-        }
-      }
-      case AdminCommand.ChangeMembers wanted -> {
-        Primary leading = primary;
-        if (leading == null) {
-          out.adminDone(admin.requestId(), Refusal.notLeader(state.primary()));
-        } else {
-          leading.onChangeMembers(admin.requestId(), wanted.request(), now, out);
-        }
-      }
-      case AdminCommand.Leave leave -> out.adminDone(admin.requestId(), null); // it stays a member
-      case AdminCommand.TakeSnapshot snapshot ->
-          out.adminDone(
-              admin.requestId(),
-              Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
-    }
-  }
-
   private void lead(Now now, Effects out) {
     viewChange.lead(now, out);
     missing.reset();
     following.forget();
-    reads.refuseAll(out);
-    long commit = viewChange.commit();
-    primary = new Primary(config, log, group, supplier, checkpoints, patience, commit, now, out);
+    primary = new Primary(config, log, group, supplier, checkpoints, timeout, now);
+    router.lead(primary.duties(), out);
+    primary.start(viewChange.commit(), now, out);
   }
 
   private void stepDown(Effects out) {
-    Primary leading = primary;
-    if (leading != null) {
-      leading.end(out);
-      primary = null;
-    }
+    router.stepDown(out);
+    primary = null;
   }
 
   @Override
@@ -566,7 +478,7 @@ public final class VsrReplica implements ReplicaCore {
     long due =
         Math.min(
             Math.min(repair.deadlineNanos(), amnesia.deadlineNanos()),
-            Math.min(viewChange.deadlineNanos(), reads.deadlineNanos()));
+            Math.min(viewChange.deadlineNanos(), router.deadlineNanos()));
     if (leading != null) {
       return Math.min(due, leading.deadlineNanos());
     }
@@ -577,14 +489,12 @@ public final class VsrReplica implements ReplicaCore {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    Primary leading = primary;
-    return leading != null && leading.saturated();
+    return router.saturated();
   }
 
   @Override
   public String withoutRoom() {
-    Primary leading = primary;
-    return leading == null ? "" : leading.withoutRoom();
+    return router.withoutRoom();
   }
 
   @Override
@@ -594,7 +504,19 @@ public final class VsrReplica implements ReplicaCore {
 
   @Override
   public ReplicaStatus status() {
-    return new StatusReport(log, state, patience, checkpoints)
-        .status(following.awaitsSnapshot(), primary, lastNow);
+    TreeMap<String, String> details = new TreeMap<>();
+    details.put("last_normal_view", Long.toString(log.lastNormalView()));
+    details.put("checkpoint", Long.toString(log.checkpoint()));
+    details.put("quorum_checkpoint", Long.toString(checkpoints.ofQuorum()));
+    if (log.op() > log.last()) {
+      details.put("ops_missing", Long.toString(log.op() - log.last()));
+    }
+    if (primary != null) {
+      boolean agree = primary.clocksAgree(lastNow);
+      details.put("clocks", agree ? "agree" : "disagree: consensus time follows the middle one");
+    }
+    boolean transfers = state.status() == Status.VIEW_CHANGE && following.awaitsSnapshot();
+    String phase = transfers ? "state-transfer" : state.status().word();
+    return router.status(phase, state.reason(), details, timeout, lastNow);
   }
 }

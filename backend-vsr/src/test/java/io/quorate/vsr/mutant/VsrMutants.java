@@ -282,10 +282,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "serve a read before what was inherited (rule: Commit what was inherited before"
                 + " reading)")
-        .replace(
-            PRIMARY,
-            "if (!rounds.isServable() && log.commit() >= inherited) {",
-            "if (!rounds.isServable()) {");
+        .replace(PRIMARY, "if (log.commit() >= inherited) {", "if (true) {");
   }
 
   /** A member that comes back without its memory is taken for the one it was. */
@@ -321,10 +318,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "change the members before what was inherited (rule: Commit what was inherited before"
                 + " reading)")
-        .replace(
-            PRIMARY,
-            "open && rounds.isServable() && log.nextVoters() == null;",
-            "open && log.nextVoters() == null;");
+        .replace("io.quorate.core.quorum.LeaderDuties", " && rounds.isServable()", "");
   }
 
   /** VRR §7: the old voters go on after the op that names other ones. */
@@ -332,11 +326,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "prepare behind the configuration of other voters (rule: Let the old voters end with"
                 + " the change)")
-        .replace(
-            PRIMARY,
-            "        || log.nextVoters() != null\n        || log.last() - log.commit() >= config",
-            "        || log.last() - log.commit() >= config")
-        .replace(PRIMARY, "    if (!open\n        || log.nextVoters() != null\n", "    if (!open\n")
+        .replace(PRIMARY, "return open && log.nextVoters() == null;", "return open;")
         .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
   }
 
@@ -384,7 +374,7 @@ final class VsrMutants {
   static SourceMutant recoveredAmongOldVoters() {
     return SourceMutant.named(
             "recover during an open change (rule: Recover in no configuration that may have ended)")
-        .replace(PRIMARY, "peers.halfHaveEchoed(next.voters(), asked + 1)", "true");
+        .replace(PRIMARY, "halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
   /** An answer from a voter that was removed counts for a quorum of the new voters. */

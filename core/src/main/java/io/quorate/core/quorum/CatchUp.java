@@ -9,7 +9,7 @@ package io.quorate.core.quorum;
  *
  * <p>Rule: Keep the log behind a snapshot that was sent.
  */
-public final class CatchUp {
+final class CatchUp {
   private static final long NONE = Long.MAX_VALUE;
 
   private long sent = NONE;
@@ -17,7 +17,7 @@ public final class CatchUp {
   private long lagMax = NONE;
 
   /** The follower is sent a snapshot of this slot. */
-  public void begin(long slot) {
+  void begin(long slot) {
     sent = slot;
     judgedAt = slot;
     lagMax = NONE;
@@ -30,7 +30,7 @@ public final class CatchUp {
    * @param match last slot that the follower has acknowledged
    * @param newest slot of the leader's newest snapshot
    */
-  public long pinned(long match, long newest) {
+  long pinned(long match, long newest) {
     // Only a snapshot that is new stands near the end of the log, and tells how far it lags.
     if (sent != NONE && newest > judgedAt) {
       judgedAt = newest;

@@ -8,21 +8,21 @@ import io.quorate.core.protocol.Now;
  * Tells a leader that it has lost its majority, so that it steps down before others wait for it in
  * vain. Lives as long as one leadership.
  */
-public final class CheckQuorum {
+final class CheckQuorum {
   private final AdaptiveTimeout patience;
   private final long sinceNanos;
   private long heardNanos;
   private long excusedNanos = Long.MIN_VALUE;
 
   /** The leadership begins; those who gave it may take long to answer for the first time. */
-  public CheckQuorum(AdaptiveTimeout patience, Now now) {
+  CheckQuorum(AdaptiveTimeout patience, Now now) {
     this.patience = patience;
     this.sinceNanos = now.monotonicNanos();
     this.heardNanos = now.monotonicNanos();
   }
 
   /** Nobody was asked to speak before this instant, see {@link Quiescence}. */
-  public void excuse(long untilNanos) {
+  void excuse(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {
       heardNanos = untilNanos;
       excusedNanos = untilNanos;
@@ -36,7 +36,7 @@ public final class CheckQuorum {
    *     if they were not
    * @param dueNanos when this was to be asked: whoever asks late may have answers still to read
    */
-  public boolean isTooLong(long quorumHeardNanos, long dueNanos, Now now) {
+  boolean isTooLong(long quorumHeardNanos, long dueNanos, Now now) {
     if (quorumHeardNanos > heardNanos) {
       patience.heard(quorumHeardNanos - heardNanos, now);
       heardNanos = quorumHeardNanos;

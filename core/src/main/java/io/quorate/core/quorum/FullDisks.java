@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
  *
  * <p>Lives as long as one leadership.
  */
-public final class FullDisks {
+final class FullDisks {
 
   /** Counts members as the protocol does. */
-  public interface Quorum {
+  interface Quorum {
     /** Whether the members for which this holds can commit. */
     boolean holds(Predicate<NodeId> members);
   }
@@ -29,7 +29,7 @@ public final class FullDisks {
   private String withoutRoom = "";
 
   /** All disks have room, as far as is known. */
-  public FullDisks(NodeId self) {
+  FullDisks(NodeId self) {
     this.self = self;
   }
 
@@ -38,7 +38,7 @@ public final class FullDisks {
    *
    * @return whether that is news, so that {@link #count} is due
    */
-  public boolean hear(NodeId member, boolean isFull) {
+  boolean hear(NodeId member, boolean isFull) {
     return isFull ? full.add(member) : full.remove(member);
   }
 
@@ -47,7 +47,7 @@ public final class FullDisks {
    *
    * @param alive whether another member was heard lately
    */
-  public void count(Predicate<NodeId> alive, Quorum quorum) {
+  void count(Predicate<NodeId> alive, Quorum quorum) {
     if (full.isEmpty()) {
       enough = true;
       withoutRoom = "";
@@ -70,22 +70,22 @@ public final class FullDisks {
   }
 
   /** Whether the disk of a member is full. */
-  public boolean has(NodeId member) {
+  boolean has(NodeId member) {
     return full.contains(member);
   }
 
   /** Whether a member is to get no entries, because others can commit without it. */
-  public boolean spares(NodeId member) {
+  boolean spares(NodeId member) {
     return enough && full.contains(member);
   }
 
   /** Whether another member had better lead: one that has room, and enough others with it. */
-  public boolean yields() {
+  boolean yields() {
     return enough && full.contains(self);
   }
 
   /** Which disks must get room before anything can be committed, for people; empty if none. */
-  public String withoutRoom() {
+  String withoutRoom() {
     return withoutRoom;
   }
 }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * more, waits until that one has the whole log, and tells it to take over. How it is told is the
  * protocol's. One attempt at a time; what comes to nothing ends after a while.
  */
-public final class LeadershipTransfer {
+final class LeadershipTransfer {
   /** The leader itself is not fit to lead, because of its disk: no operator waits. */
-  public static final long UNASKED = -1;
+  static final long UNASKED = -1;
 
   /** The leader leaves the group; tried again if it comes to nothing. */
-  public static final long LEAVING = -2;
+  static final long LEAVING = -2;
 
   private final String rule;
   private final long patienceNanos;
@@ -36,18 +36,18 @@ public final class LeadershipTransfer {
    * @param rule what the protocol calls it, for traces
    * @param patienceNanos how long the target may take
    */
-  public LeadershipTransfer(String rule, long patienceNanos) {
+  LeadershipTransfer(String rule, long patienceNanos) {
     this.rule = rule;
     this.patienceNanos = patienceNanos;
   }
 
   /** Whether somebody is to take over, so that nothing may be proposed. */
-  public boolean isRunning() {
+  boolean isRunning() {
     return target != null;
   }
 
   /** What callers are told meanwhile; null if nothing is handed over. */
-  public @Nullable Refusal refusal() {
+  @Nullable Refusal refusal() {
     NodeId next = target;
     return next == null
         ? null
@@ -60,7 +60,7 @@ public final class LeadershipTransfer {
    * @param wanted null: to whoever is fit
    * @return whether it is to be begun; if not, the operator is answered
    */
-  public boolean isGranted(long request, NodeId self, @Nullable NodeId wanted, Effects out) {
+  boolean isGranted(long request, NodeId self, @Nullable NodeId wanted, Effects out) {
     if (self.equals(wanted)) {
       out.adminDone(request, null);
       return false;
@@ -78,7 +78,7 @@ public final class LeadershipTransfer {
    *
    * @param wanted whom the operator asked for; null: whoever is fit
    */
-  public static void refuse(long request, @Nullable NodeId wanted, Effects out) {
+  static void refuse(long request, @Nullable NodeId wanted, Effects out) {
     out.adminDone(
         request,
         Refusal.of(
@@ -93,7 +93,7 @@ public final class LeadershipTransfer {
    *
    * @param request of the operator who asked; else {@link #UNASKED} or {@link #LEAVING}
    */
-  public void begin(NodeId to, long request, Now now, Effects out) {
+  void begin(NodeId to, long request, Now now, Effects out) {
     Check.that(target == null, "a second handover is begun");
     target = to;
     requestId = request;
@@ -103,18 +103,18 @@ public final class LeadershipTransfer {
   }
 
   /** Who is to be told to take over, once it has the whole log; null if nobody is. */
-  public @Nullable NodeId awaited() {
+  @Nullable NodeId awaited() {
     return told ? null : target;
   }
 
   /** It has the whole log, and is told. */
-  public void tell() {
+  void tell() {
     Check.that(target != null && !told, "the target of a handover is told once");
     told = true;
   }
 
   /** Who was told to take over; null if nobody was. */
-  public @Nullable NodeId successor() {
+  @Nullable NodeId successor() {
     return told ? target : null;
   }
 
@@ -123,7 +123,7 @@ public final class LeadershipTransfer {
    *
    * @return whether it was one of a leader that is not fit to lead
    */
-  public boolean endIfLate(Now now, Effects out) {
+  boolean endIfLate(Now now, Effects out) {
     NodeId late = target;
     if (late == null || now.monotonicNanos() < untilNanos) {
       return false;
@@ -140,7 +140,7 @@ public final class LeadershipTransfer {
   }
 
   /** The leadership ends, for whatever reason. */
-  public void end(Effects out) {
+  void end(Effects out) {
     if (target != null && requestId >= 0) {
       out.adminDone(
           requestId,

@@ -8,6 +8,7 @@ import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Rule: Finish one change before the next. So there is at most one configuration in the log that
  * is not committed.
  */
-public final class MembershipChange {
+final class MembershipChange {
   private static final long NOBODY = -1;
 
-  /** What a leader knows of its log and of the others. */
-  public interface Ground {
+  /** The leader's view of its log and its followers. */
+  interface LeaderContext {
     /** The configurations in its log. */
     ConfigurationHistory configurations();
 
@@ -37,10 +38,10 @@ public final class MembershipChange {
     long match(NodeId node);
 
     /** Whether a replica was heard just now, the leader itself included. */
-    boolean isAlive(NodeId node);
+    boolean isAlive(NodeId node, Now now);
   }
 
-  private final Ground ground;
+  private final LeaderContext leader;
   private final long lagMax;
   private long asked = NOBODY;
 
@@ -49,8 +50,8 @@ public final class MembershipChange {
    *
    * @param lagMax how many slots any follower may lag under load
    */
-  public MembershipChange(Ground ground, long lagMax) {
-    this.ground = ground;
+  MembershipChange(LeaderContext leader, long lagMax) {
+    this.leader = leader;
     this.lagMax = lagMax;
   }
 
@@ -59,12 +60,12 @@ public final class MembershipChange {
    *
    * @param ready whether the leader may begin one, as far as its leadership goes
    */
-  public @Nullable Refusal refusal(ChangeRequest wanted, boolean ready) {
+  @Nullable Refusal refusal(ChangeRequest wanted, boolean ready, Now now) {
     if (!ready) {
       return Refusal.of(
           RefusalCode.OVERLOADED, "the leader has just begun, or is about to end; try again");
     }
-    Configuration current = ground.configurations().current();
+    Configuration current = leader.configurations().current();
     if (!isCommitted()) {
       return Refusal.of(
           RefusalCode.OVERLOADED, "the last change of the members is not committed yet; try again");
@@ -75,44 +76,45 @@ public final class MembershipChange {
           "the members have changed meanwhile, they are " + current + "; look again");
     }
     String objection =
-        ChangeRules.objection(current, wanted.change(), wanted.forced(), ground::isAlive);
+        ChangeRules.objection(
+            current, wanted.change(), wanted.forced(), node -> leader.isAlive(node, now));
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 
   /** What is to be in force first; the operator is answered once that is committed. */
-  public Configuration begin(long requestId, ChangeRequest wanted) {
+  Configuration begin(long requestId, ChangeRequest wanted) {
     asked = requestId;
-    return ChangeRules.begun(ground.configurations().current(), wanted.change());
+    return ChangeRules.begun(leader.configurations().current(), wanted.change());
   }
 
   private boolean isCommitted() {
-    return ground.configurations().slot() <= ground.commit();
+    return leader.configurations().slot() <= leader.commit();
   }
 
   /**
    * What follows by itself on the configuration in force, old and new voters deciding together;
    * null if nothing does, or not yet.
    */
-  public @Nullable Configuration next() {
+  @Nullable Configuration next(Now now) {
     if (!isCommitted()) {
       return null;
     }
-    Configuration current = ground.configurations().current();
+    Configuration current = leader.configurations().current();
     return current.isJoint()
         ? ChangeRules.settled(current)
-        : ChangeRules.next(current, this::hasCaughtUp);
+        : ChangeRules.next(current, node -> hasCaughtUp(node, now));
   }
 
   /** It has the log up to where it was taken in, and lags no more than any follower may. */
-  private boolean hasCaughtUp(NodeId node) {
-    long match = ground.match(node);
-    return ground.isAlive(node)
-        && match >= ground.configurations().slot()
-        && ground.lastSlot() - match <= lagMax;
+  private boolean hasCaughtUp(NodeId node, Now now) {
+    long match = leader.match(node);
+    return leader.isAlive(node, now)
+        && match >= leader.configurations().slot()
+        && leader.lastSlot() - match <= lagMax;
   }
 
   /** Answers the operator once the change stands in the log for good. */
-  public void answer(Effects out) {
+  void answer(Effects out) {
     if (asked != NOBODY && isCommitted()) {
       out.adminDone(asked, null);
       asked = NOBODY;
@@ -120,7 +122,7 @@ public final class MembershipChange {
   }
 
   /** The leadership ends: whether the change survives, the next one knows. */
-  public void end(Effects out) {
+  void end(Effects out) {
     if (asked != NOBODY) {
       out.adminDone(
           asked,

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round began.
  */
-public final class ReadRounds {
+final class ReadRounds {
   /** Rounds whose time of sending is remembered; older ones count as too long ago to tell. */
   private static final int REMEMBERED = 128;
 
   /** How another replica is answered. */
-  public interface Answers {
+  interface Answers {
     /**
      * Tells {@code asker} that its question may be served from any state that has applied {@code
      * slot}.
@@ -52,19 +52,18 @@ public final class ReadRounds {
    * @param leaseNanos how long nobody else can lead after a round that a majority echoed; 0 if that
    *     is not to be relied on
    */
-  public ReadRounds(Answers answers, long leaseNanos) {
+  ReadRounds(Answers answers, long leaseNanos) {
     this.answers = answers;
     this.leaseNanos = leaseNanos;
   }
 
   /** Number of the last round that was begun. */
-  public long round() {
+  long round() {
     return round;
   }
 
   /** Answers a read of this replica, or lets it wait for a round, which may be wanted then. */
-  public void onRead(
-      long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
+  void onRead(long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
     if (servable && servesAtOnce(consistency, nowNanos)) {
       answerNow(readId, consistency, commit, nowNanos, out);
     } else {
@@ -86,22 +85,22 @@ public final class ReadRounds {
    * Another replica was asked to take over. That message may arrive late, so there is no lease any
    * more in this epoch.
    */
-  public void forfeitLease() {
+  void forfeitLease() {
     leaseNanos = 0;
   }
 
   /** Queues the question of another replica. */
-  public void addAsked(NodeId asker, long requestId) {
+  void addAsked(NodeId asker, long requestId) {
     queued.add(new Waiting(asker, requestId));
   }
 
   /** Whether reads wait that can be served, and no round is under way for others. */
-  public boolean wantsRound() {
+  boolean wantsRound() {
     return servable && flying.isEmpty() && !queued.isEmpty();
   }
 
   /** Whether {@link #becomeServable} was called. */
-  public boolean isServable() {
+  boolean isServable() {
     return servable;
   }
 
@@ -109,12 +108,12 @@ public final class ReadRounds {
    * Everything that earlier leaders may have acknowledged is committed: from now on the commit slot
    * is not behind what earlier leaders acknowledged.
    */
-  public void becomeServable() {
+  void becomeServable() {
     servable = true;
   }
 
   /** Begins a round; the caller sends heartbeats with its number. */
-  public void begin(long commit, long nowNanos) {
+  void begin(long commit, long nowNanos) {
     round++;
     sentNanos[(int) (round % REMEMBERED)] = nowNanos;
     if (wantsRound()) {
@@ -127,7 +126,7 @@ public final class ReadRounds {
   }
 
   /** A majority has echoed {@code reached}: answers the reads that waited for it. */
-  public void confirm(long reached, Effects out) {
+  void confirm(long reached, Effects out) {
     Check.that(reached <= round, "round %s was echoed, the last is %s", reached, round);
     confirmed = Math.max(confirmed, reached);
     if (flying.isEmpty() || confirmed < flyingRound) {
@@ -148,7 +147,7 @@ public final class ReadRounds {
    * At most how long ago a majority confirmed that the leader's commit slot was the latest; {@link
    * Long#MAX_VALUE} if that is not known.
    */
-  public long confirmedAgeNanos(long nowNanos) {
+  long confirmedAgeNanos(long nowNanos) {
     return !servable || confirmed == 0 || round - confirmed >= REMEMBERED
         ? Long.MAX_VALUE
         : nowNanos - sentNanos[(int) (confirmed % REMEMBERED)];
@@ -169,7 +168,7 @@ public final class ReadRounds {
   }
 
   /** The leader steps down: its own reads are refused, others will ask again. */
-  public void refuseAll(Refusal why, Effects out) {
+  void refuseAll(Refusal why, Effects out) {
     for (List<Waiting> reads : List.of(flying, queued)) {
       for (Waiting read : reads) {
         if (read.asker == null) {

@@ -79,7 +79,7 @@ public abstract class VolatileState {
   }
 
   /** Returns an upper bound for the age of this replica's commit slot. */
-  public final long staleNanos(long nowNanos) {
+  final long staleNanos(long nowNanos) {
     return nowNanos - freshNanos;
   }
 

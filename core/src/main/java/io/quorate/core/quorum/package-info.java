@@ -4,7 +4,8 @@
  * Internal: The parts of a replica that Raft, VSR and Paxos share, because no paper prescribes
  * them. They are pure and know no message of any protocol.
  *
- * <p>Starting point: {@link io.quorate.core.quorum.EntryLog}.
+ * <p>Starting points: {@link io.quorate.core.quorum.LeaderDuties} and {@link
+ * io.quorate.core.quorum.RequestRouter}.
  */
 @NullMarked
 package io.quorate.core.quorum;

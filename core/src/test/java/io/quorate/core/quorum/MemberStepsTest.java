@@ -12,6 +12,7 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.util.List;
@@ -29,12 +30,13 @@ class MemberStepsTest {
   private static final Configuration THREE = Configuration.ofVoters(List.of(N1, N2, N3));
   private static final MemberChange REPLACE = new MemberChange.Replace(N3, N4, "d:1");
   private static final long LAG_MAX = 4;
+  private static final Now NOW = new Now(0, 0);
 
   private final Log log = new Log();
   private final MembershipChange steps = new MembershipChange(log, LAG_MAX);
 
   /** A log of configurations, and who has how much of it; nobody else is heard. */
-  private static final class Log implements MembershipChange.Ground {
+  private static final class Log implements MembershipChange.LeaderContext {
     private final ConfigurationHistory configurations = new ConfigurationHistory(THREE);
     private final TreeMap<NodeId, Long> matches = new TreeMap<>();
     private long last;
@@ -68,42 +70,42 @@ class MemberStepsTest {
     }
 
     @Override
-    public boolean isAlive(NodeId node) {
+    public boolean isAlive(NodeId node, Now now) {
       return matches.containsKey(node);
     }
   }
 
   private @Nullable String refusal(MemberChange change, @Nullable Configuration from) {
-    Refusal refused = steps.refusal(new ChangeRequest(change, from, true), true);
+    Refusal refused = steps.refusal(new ChangeRequest(change, from, true), true, NOW);
     return refused == null ? null : refused.code() + ": " + refused.text();
   }
 
   private Configuration next() {
-    return Objects.requireNonNull(steps.next());
+    return Objects.requireNonNull(steps.next(NOW));
   }
 
   /** Of a replacement: noted, caught up, decided together, done; each step once committed. */
   @Test
   void aReplacementGoesItsWayByItself() {
     log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
-    assertThat(steps.next()).as("not committed yet").isNull();
+    assertThat(steps.next(NOW)).as("not committed yet").isNull();
     log.commit = 1;
-    assertThat(steps.next()).as("n4 was not heard").isNull();
+    assertThat(steps.next(NOW)).as("n4 was not heard").isNull();
     log.matches.put(N4, 0L);
-    assertThat(steps.next()).as("n4 lacks the change that takes it in").isNull();
+    assertThat(steps.next(NOW)).as("n4 lacks the change that takes it in").isNull();
     log.matches.put(N4, 1L);
     log.last = 2 + LAG_MAX;
-    assertThat(steps.next()).as("n4 lags").isNull();
+    assertThat(steps.next(NOW)).as("n4 lags").isNull();
     log.matches.put(N4, 2L);
 
     log.append(next());
     assertThat(log.configurations.current().isJoint()).isTrue();
-    assertThat(steps.next()).isNull();
+    assertThat(steps.next(NOW)).isNull();
     log.commit = log.last;
     log.append(next());
     assertThat(log.configurations.current().voters()).containsExactly(N1, N2, N4);
     log.commit = log.last;
-    assertThat(steps.next()).as("nothing is left to do").isNull();
+    assertThat(steps.next(NOW)).as("nothing is left to do").isNull();
   }
 
   /** What another leader may still undo is no ground for the next change. */

@@ -438,8 +438,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /** Seals an entry without commands behind the last one, in its own ballot. */
-  public void appendControl(EntryKind kind, byte[] body, Now now) {
-    append(seal(kind, body, timeNanos(now)));
+  public Entry appendControl(EntryKind kind, byte[] body, Now now) {
+    Entry entry = seal(kind, body, timeNanos(now));
+    append(entry);
+    return entry;
   }
 
   /** Seals a batch behind the last entry, in its own ballot. */

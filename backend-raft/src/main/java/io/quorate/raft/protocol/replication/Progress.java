@@ -4,19 +4,21 @@ package io.quorate.raft.protocol.replication;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.core.quorum.CatchUp;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.Follower;
 import io.quorate.core.quorum.InFlight;
-import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.raft.RaftConfig;
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
 
 /**
- * What a leader knows of one follower, and how it feeds it.
+ * The leader's nextIndex and matchIndex for one follower (Figure 2), with flow control.
  *
  * <p>Invariants: match &lt; next; match never decreases unless the follower says that its disk lost
  * entries; a transfer exists exactly in mode {@code SNAPSHOT}.
  */
-public final class Progress {
+public final class Progress extends Follower {
   /**
    * How a follower is fed.
    *
@@ -37,8 +39,6 @@ public final class Progress {
     SNAPSHOT
   }
 
-  private final NodeId node;
-  private final CatchUp catchUp = new CatchUp();
   private final InFlight inFlight;
   private Mode mode = Mode.PROBE;
   private long match;
@@ -48,20 +48,11 @@ public final class Progress {
   private boolean probing;
   private long probeBytes;
   private long loadId;
-  private long round;
-  private long contactNanos;
-  private @Nullable SnapshotTransfer transfer;
 
-  Progress(NodeId node, long next, long nowNanos, RaftConfig.Pipeline config) {
-    this.node = node;
+  Progress(NodeId node, long next, Now now, RaftConfig.Pipeline config) {
+    super(node, now);
     this.next = next;
-    this.contactNanos = nowNanos;
     this.inFlight = new InFlight(config.appendsInFlightMax(), config.appendBytesInFlightMax());
-  }
-
-  /** Which follower. */
-  public NodeId node() {
-    return node;
   }
 
   /** How it is fed. */
@@ -69,9 +60,14 @@ public final class Progress {
     return mode;
   }
 
-  /** Last slot up to which its log is durable and agrees with the leader's. */
+  @Override
   public long match() {
     return match;
+  }
+
+  @Override
+  protected String status(long lastSlot) {
+    return mode.name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the part of {@link #match} that counts for a commit. */
@@ -79,35 +75,14 @@ public final class Progress {
     return countedMatch;
   }
 
-  /** Returns true if its last acknowledgement did not count for a commit. */
-  public boolean votesLost() {
-    return votesLost;
+  @Override
+  protected boolean counts() {
+    return !votesLost;
   }
 
   /** Next slot to be sent. */
   public long next() {
     return next;
-  }
-
-  /** Highest round that it echoed. */
-  public long round() {
-    return round;
-  }
-
-  /** When it was last heard in this term. */
-  public long contactNanos() {
-    return contactNanos;
-  }
-
-  /** The snapshot on its way, if any. */
-  public @Nullable SnapshotTransfer transfer() {
-    return transfer;
-  }
-
-  /** It spoke, and was told of {@code echoedRound} before. */
-  void heard(long echoedRound, long nowNanos) {
-    round = Math.max(round, echoedRound);
-    contactNanos = nowNanos;
   }
 
   /** Its log is taken to agree until it says otherwise; before anything was sent. */
@@ -180,31 +155,22 @@ public final class Progress {
     mode = Mode.PROBE;
     probing = false;
     loadId = 0;
-    transfer = null;
+    endSnapshot();
     inFlight.clear();
     next = Math.max(probeNext, match + 1);
   }
 
   /** Sends it a snapshot. */
-  void sendSnapshot(SnapshotTransfer begun) {
+  void sendSnapshot(SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
     mode = Mode.SNAPSHOT;
     probing = false;
     loadId = 0;
     inFlight.clear();
-    transfer = begun;
-    catchUp.begin(begun.snapshot().slot());
-  }
-
-  /** Last slot that may be cut, behind a snapshot of slot {@code newest}, for its sake. */
-  long pinned(long newest, boolean diskFull) {
-    if (transfer != null) {
-      return transfer.snapshot().slot();
-    }
-    return diskFull ? Long.MAX_VALUE : catchUp.pinned(match, newest);
+    startSnapshot(snapshot, chunkBytes, now, out);
   }
 
   /** It lost entries that it had acknowledged. */
-  void forgetMatch() {
+  public void forgetMatch() {
     match = 0;
     countedMatch = 0;
     if (mode == Mode.REPLICATE) {

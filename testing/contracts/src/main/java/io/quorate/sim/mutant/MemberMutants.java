@@ -52,7 +52,7 @@ public final class MemberMutants {
                 + " the next)")
         .replace(
             "io.quorate.core.quorum.MembershipChange",
-            "return ground.configurations().slot() <= ground.commit();",
+            "return leader.configurations().slot() <= leader.commit();",
             "return true;");
   }
 

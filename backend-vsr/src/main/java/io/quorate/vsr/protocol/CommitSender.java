@@ -1,0 +1,58 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.quorum.Followers;
+import io.quorate.core.quorum.Heartbeats;
+import io.quorate.vsr.message.VsrMessage.Commit;
+import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.protocol.log.VsrLog;
+import io.quorate.vsr.protocol.statetransfer.Checkpoints;
+
+/** Sends the primary's heartbeat, the {@code Commit} message (VRR §4.1 step 6). */
+record CommitSender(
+    VsrLog log,
+    Group group,
+    Followers<Peer> peers,
+    Heartbeats heartbeats,
+    Checkpoints checkpoints) {
+
+  /** Sends a heartbeat. If many bytes are in flight, one that names no op goes ahead of them. */
+  void sendTo(Peer peer, long pauseNanos, Now now, Effects out) {
+    if (peer.isCrowded()) {
+      send(peer, 0, 0, Long.MAX_VALUE, 0, now, out);
+    }
+    send(peer, log.last(), log.commit(), heartbeats.quorumAgeNanos(now), pauseNanos, now, out);
+  }
+
+  private void send(
+      Peer peer, long op, long commit, long quorumAgeNanos, long pauseNanos, Now now, Effects out) {
+    out.send(
+        new Outgoing(
+            peer.node(),
+            new Commit(
+                log.view(),
+                op,
+                commit,
+                quorumCheckpoint(),
+                heartbeats.round(),
+                quorumAgeNanos,
+                peer.round(),
+                now.monotonicNanos(),
+                pauseNanos)));
+  }
+
+  /** Returns the last op that a quorum can restore from its own snapshots. */
+  long quorumCheckpoint() {
+    return Math.max(checkpoints.ofQuorum(), group.replicated(this::checkpointOf));
+  }
+
+  private long checkpointOf(NodeId voter) {
+    Peer peer = peers.find(voter);
+    return peer == null ? log.checkpoint() : peer.checkpoint();
+  }
+}

@@ -1,0 +1,59 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Trace;
+import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.StateChunk;
+import io.quorate.vsr.protocol.log.VsrLog;
+import io.quorate.vsr.protocol.statetransfer.Supplier;
+
+/** The primary's side of state transfer (VRR §5.2): sends a backup ops, or else a snapshot. */
+record StateTransfer(VsrLog log, Supplier supplier, int chunkBytes) {
+
+  void onGetPrepares(Peer peer, GetPrepares request, Now now, Effects out) {
+    SnapshotRef sending = peer.snapshot();
+    if (supplier.has(request.fromOp())) {
+      peer.endSnapshot();
+      if (supplier.give(peer.node(), request.fromOp(), request.throughOp(), out) == log.last()) {
+        peer.keepsUp();
+      }
+    } else if (sending == null || sending.slot() < log.base().slot()) {
+      sendSnapshot(peer, request.fromOp(), now, out);
+    }
+  }
+
+  private void sendSnapshot(Peer peer, long fromOp, Now now, Effects out) {
+    SnapshotRef snapshot = log.snapshot();
+    Check.that(
+        snapshot != null && snapshot.slot() >= log.base().slot(),
+        "the log begins after %s and no snapshot covers that",
+        log.base().slot());
+    if (snapshot != null) {
+      out.trace(
+          new Trace.Noted(
+              "vsr §5.2 state transfer",
+              peer.node() + " needs op " + fromOp + ", is sent " + snapshot));
+      peer.startSnapshot(snapshot, chunkBytes, now, out);
+      peer.lacks(fromOp);
+    }
+  }
+
+  void onChunkRead(Peer peer, Event.SnapshotChunk chunk, Now now, Effects out) {
+    switch (peer.onChunkRead(chunk, now)) {
+      case NEXT ->
+          out.send(
+              new Outgoing(
+                  peer.node(),
+                  new StateChunk(log.view(), chunk.snapshot(), chunk.offset(), chunk.bytes())));
+      case GONE -> peer.endSnapshot(); // The backup will ask again.
+      case NOT_AWAITED -> {}
+    }
+  }
+}

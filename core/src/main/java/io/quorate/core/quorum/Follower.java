@@ -1,0 +1,107 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Trace;
+import org.jspecify.annotations.Nullable;
+
+/** A leader's record of one follower. Each protocol adds its own replication state. */
+public abstract class Follower {
+  private final NodeId node;
+  private final CatchUp catchUp = new CatchUp();
+  private long round;
+  private long contactNanos;
+  private @Nullable SnapshotTransfer transfer;
+
+  /** Creates the record. A new follower counts as just heard. */
+  protected Follower(NodeId node, Now now) {
+    this.node = node;
+    this.contactNanos = now.monotonicNanos();
+  }
+
+  /** Returns the last slot up to which its log is durable and equal to the leader's. */
+  public abstract long match();
+
+  /** Returns one word for status reports, given the leader's last slot. */
+  protected abstract String status(long lastSlot);
+
+  /** Returns false while its acknowledgements do not count for a commit. */
+  protected boolean counts() {
+    return true;
+  }
+
+  /** Returns its name. */
+  public final NodeId node() {
+    return node;
+  }
+
+  /** Returns the highest heartbeat round that it has echoed. */
+  public final long round() {
+    return round;
+  }
+
+  /** Returns when it was last heard in this epoch. */
+  public final long contactNanos() {
+    return contactNanos;
+  }
+
+  /** Records a message from it. */
+  public final void heard(Now now) {
+    contactNanos = now.monotonicNanos();
+  }
+
+  /** Records that it has echoed a round. */
+  public final void echoed(long echoedRound) {
+    round = Math.max(round, echoedRound);
+  }
+
+  /** Returns the snapshot that is being sent to it, or null. */
+  public final @Nullable SnapshotRef snapshot() {
+    return transfer == null ? null : transfer.snapshot();
+  }
+
+  /** Starts to send a snapshot, in place of any that is in flight. */
+  public final void startSnapshot(SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
+    transfer = new SnapshotTransfer(node, snapshot, chunkBytes, now, out);
+    catchUp.begin(snapshot.slot());
+  }
+
+  /** Stops sending the snapshot. */
+  public final void endSnapshot() {
+    transfer = null;
+  }
+
+  /** Classifies a chunk from disk. It may belong to a finished transfer or an earlier epoch. */
+  public final SnapshotTransfer.Read onChunkRead(Event.SnapshotChunk chunk, Now now) {
+    return transfer == null || !transfer.snapshot().equals(chunk.snapshot())
+        ? SnapshotTransfer.Read.NOT_AWAITED
+        : transfer.onRead(chunk.offset(), chunk.bytes(), now);
+  }
+
+  /** Reads the chunk that the follower has asked for, or traces that the message is ignored. */
+  public final void onSnapshotAck(
+      String messageName, String snapshotId, long nextOffset, Now now, Effects out) {
+    heard(now);
+    if (transfer == null || !transfer.onAck(snapshotId, nextOffset, now, out)) {
+      out.trace(new Trace.Ignored(node, messageName, "no such chunk is awaited"));
+    }
+  }
+
+  final void retrySnapshot(long timeoutNanos, Now now, Effects out) {
+    if (transfer != null) {
+      transfer.tick(timeoutNanos, now, out);
+    }
+  }
+
+  final long pinned(long newest, boolean diskFull) {
+    if (transfer != null) {
+      return transfer.snapshot().slot();
+    }
+    return diskFull ? Long.MAX_VALUE : catchUp.pinned(match(), newest);
+  }
+}

@@ -1,0 +1,54 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Proposal;
+import io.quorate.core.protocol.Refusal;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a leader that depend on its protocol. {@link LeaderDuties} decides when they run.
+ */
+public interface LeaderProtocol {
+  /** Returns the largest value that a commit quorum has reached, given the value of each voter. */
+  long quorumReached(ToLongFunction<NodeId> valueOf);
+
+  /** Appends a batch, reports it with {@link Effects#proposed}, and sends it to the followers. */
+  void propose(Proposal proposal, Now now, Effects out);
+
+  /** Appends a configuration and sends it to the followers. */
+  void configure(Configuration next, Now now, Effects out);
+
+  /**
+   * Sends a heartbeat with {@link Heartbeats#round} to every follower.
+   *
+   * @param pauseNanos how much later than usual the next heartbeat will come
+   */
+  void sendHeartbeats(long pauseNanos, Now now, Effects out);
+
+  /** Tells a follower that its read may be served from any state that has applied the slot. */
+  void answerRead(NodeId follower, long requestId, long slot, Effects out);
+
+  /** Returns the followers that may take over. Among equally good ones, the first is chosen. */
+  List<NodeId> successors();
+
+  /** Tells a successor that has the whole log to take over. */
+  void transferTo(NodeId successor, Effects out);
+
+  /** Returns false while the protocol forbids new entries. */
+  default boolean mayAppend() {
+    return true;
+  }
+
+  /** Returns why the protocol cannot make an otherwise valid change, or null if it can. */
+  default @Nullable Refusal checkChange(ChangeRequest wanted) {
+    return null;
+  }
+}

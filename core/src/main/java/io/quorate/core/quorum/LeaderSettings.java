@@ -1,0 +1,22 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+/**
+ * The settings that every protocol's leader has.
+ *
+ * @param heartbeatNanos the interval between heartbeats
+ * @param timeoutNanos the time after which a silent follower counts as dead, and after which a
+ *     leadership transfer or a snapshot chunk times out
+ * @param leaseNanos how long no other replica can lead after a confirmed round; 0 without leases
+ * @param idlePauseNanos the extra time between the heartbeats of an idle group; 0 for none
+ * @param batchesInFlightMax the number of uncommitted entries at which back-pressure starts
+ * @param uncommittedBytesMax their size at which back-pressure starts
+ */
+public record LeaderSettings(
+    long heartbeatNanos,
+    long timeoutNanos,
+    long leaseNanos,
+    long idlePauseNanos,
+    int batchesInFlightMax,
+    long uncommittedBytesMax) {}

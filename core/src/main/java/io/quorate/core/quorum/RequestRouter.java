@@ -1,0 +1,200 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.Trace;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the runtime's requests to one replica. While the replica leads, they go to its {@link
+ * LeaderDuties}. Otherwise reads are forwarded, and the rest is refused with the leader's name.
+ */
+public final class RequestRouter {
+  private final String backend;
+  private final boolean leaseReads;
+  private final ReplicaLog log;
+  private final VolatileState state;
+  private final ForwardedReads reads;
+  private @Nullable LeaderDuties<?> leader;
+  private @Nullable Configuration announced;
+
+  /**
+   * Starts as a follower.
+   *
+   * @param backend the name of the protocol's configuration section
+   */
+  public RequestRouter(
+      String backend,
+      boolean leaseReads,
+      ReplicaLog log,
+      VolatileState state,
+      ForwardedReads reads) {
+    this.backend = backend;
+    this.leaseReads = leaseReads;
+    this.log = log;
+    this.state = state;
+    this.reads = reads;
+  }
+
+  /** Routes requests to a new leadership, and refuses the reads that were forwarded. */
+  public void lead(LeaderDuties<?> duties, Effects out) {
+    reads.refuseAll(out);
+    leader = duties;
+  }
+
+  /** Ends the leadership, if there is one, and answers the requests that wait for it. */
+  public void stepDown(Effects out) {
+    if (leader != null) {
+      leader.end(out);
+      leader = null;
+    }
+  }
+
+  /** Ends a leader's idle pause, unless the input only completes earlier work. */
+  public void wake(Event event, Predicate<ProtocolMessage> isAcknowledgement, Now now) {
+    if (leader == null) {
+      return;
+    }
+    boolean active =
+        switch (event) {
+          case Event.Tick tick -> false;
+          case Event.Persisted persisted -> false;
+          case Event.Applied applied -> false;
+          case Event.SnapshotSaved saved -> false;
+          case Event.Received received -> !isAcknowledgement.test(received.message());
+          default -> true;
+        };
+    if (active) {
+      leader.heartbeats().wake(now);
+    }
+  }
+
+  /** Proposes or rejects a batch. */
+  public void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
+    if (leader == null) {
+      out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
+    } else {
+      leader.onSubmitted(submitted.proposal(), now, out);
+    }
+  }
+
+  /** Answers, queues, forwards or rejects a read. */
+  public void onRead(Event.ReadRequested read, Now now, Effects out) {
+    ReadConsistency consistency = read.consistency();
+    if (consistency instanceof ReadConsistency.Lease && !leaseReads) {
+      String why = "lease reads are off (quorate." + backend + ".lease-reads)";
+      out.rejectRead(read.readId(), Refusal.of(RefusalCode.UNSUPPORTED, why));
+    } else if (leader != null) {
+      leader.heartbeats().onRead(read.readId(), consistency, now, out);
+    } else {
+      long staleNanos = state.staleNanos(now.monotonicNanos());
+      reads.onRead(read.readId(), consistency, state.leader(), log.commit(), staleNanos, now, out);
+    }
+  }
+
+  /** Answers forwarded reads with the leader's reply, or traces that the message is ignored. */
+  public void onReadReply(
+      NodeId from, String messageName, long requestId, long slot, Now now, Effects out) {
+    if (!reads.onReply(from, requestId, slot, now, out)) {
+      out.trace(new Trace.Ignored(from, messageName, "the question was repeated or given up"));
+    }
+  }
+
+  /** Starts or refuses an operator's command. */
+  public void onAdmin(Event.Admin admin, Now now, Effects out) {
+    long id = admin.requestId();
+    switch (admin.command()) {
+      case AdminCommand.TransferLeadership transfer -> {
+        if (leader == null) {
+          out.adminDone(id, Refusal.notLeader(state.leader()));
+        } else {
+          leader.onTransfer(id, transfer.target(), now, out);
+        }
+      }
+      case AdminCommand.ChangeMembers change -> {
+        if (leader == null) {
+          out.adminDone(id, Refusal.notLeader(state.leader()));
+        } else {
+          leader.onChangeMembers(id, change.request(), now, out);
+        }
+      }
+      case AdminCommand.Leave leave -> out.adminDone(id, null); // The replica stays a member.
+      case AdminCommand.TakeSnapshot snapshot ->
+          out.adminDone(
+              id, Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
+    }
+  }
+
+  /** Returns when {@link #tick} is due. */
+  public long deadlineNanos() {
+    return reads.deadlineNanos();
+  }
+
+  /** Retries or times out forwarded reads. */
+  public void tick(Now now, Effects out) {
+    if (now.monotonicNanos() >= reads.deadlineNanos()) {
+      reads.tick(state.leader(), now, out);
+    }
+  }
+
+  /** Reports the members to the runtime if they have changed. */
+  @SuppressWarnings("ReferenceEquality") // This runs in every step, and a repetition is harmless.
+  public void announceMembers(Configuration members, Effects out) {
+    if (members != announced) {
+      announced = members;
+      out.members(members);
+    }
+  }
+
+  /** Implements {@code ReplicaCore.saturated}. */
+  public boolean saturated() {
+    return leader != null && leader.saturated();
+  }
+
+  /** Implements {@code ReplicaCore.withoutRoom}. */
+  public String withoutRoom() {
+    return leader == null ? "" : leader.followers().withoutRoom();
+  }
+
+  /** Builds the replica's status. The common details are added to the protocol's map. */
+  public ReplicaStatus status(
+      String phase,
+      String reason,
+      SortedMap<String, String> details,
+      AdaptiveTimeout timeout,
+      Now now) {
+    details.put("patience", timeout.describe(now));
+    if (!log.faulty().isEmpty() || log.faulty().repaired() > 0) {
+      details.put("faulty_slots", Integer.toString(log.faulty().size()));
+      details.put("repaired_slots", Long.toString(log.faulty().repaired()));
+    }
+    return new ReplicaStatus(
+        state.self(),
+        state.role(),
+        phase,
+        log.epoch(),
+        state.leader(),
+        reason,
+        log.base().slot() + 1,
+        log.last(),
+        log.durable(),
+        log.commit(),
+        leader == null ? List.of() : leader.followers().status(now),
+        Collections.unmodifiableSortedMap(details));
+  }
+}
