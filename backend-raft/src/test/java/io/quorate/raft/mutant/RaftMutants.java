@@ -14,7 +14,7 @@ final class RaftMutants {
   private static final String APPENDS = "io.quorate.raft.protocol.replication.AppendHandler";
   private static final String ELECTIONS = "io.quorate.raft.protocol.election.Elections";
   private static final String CONFIGURATION = "io.quorate.core.group.Configuration";
-  private static final String ENTRIES = "io.quorate.core.quorum.EntryLog";
+  private static final String ENTRIES = "io.quorate.core.entries.EntryLog";
   private static final String LOG = "io.quorate.raft.protocol.log.RaftLog";
   private static final String LENDER = "io.quorate.raft.protocol.repair.EntrySupplier";
   private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";

@@ -73,7 +73,7 @@ final class RefinementTest extends RefinementSuite {
         arguments(
             SourceMutant.named("acknowledge before sync")
                 .replace(
-                    "io.quorate.core.quorum.EntryLog",
+                    "io.quorate.core.entries.EntryLog",
                     "out.persist(write, released);",
                     "out.persist(write, List.of());\n    released.forEach(out::send);"),
             "to "),

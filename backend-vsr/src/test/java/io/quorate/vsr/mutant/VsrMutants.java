@@ -92,7 +92,7 @@ final class VsrMutants {
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
         .replace(
-            "io.quorate.core.quorum.EntryLog",
+            "io.quorate.core.entries.EntryLog",
             "out.persist(write, released);",
             "out.persist(write, List.of());\n    released.forEach(out::send);");
   }

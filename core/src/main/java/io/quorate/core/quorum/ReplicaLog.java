@@ -3,6 +3,7 @@
 package io.quorate.core.quorum;
 
 import io.quorate.core.check.Check;
+import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;

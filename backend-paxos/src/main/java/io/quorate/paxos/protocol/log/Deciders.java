@@ -2,10 +2,10 @@
 
 package io.quorate.paxos.protocol.log;
 
+import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.quorum.EntryLog;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,6 +4,7 @@ package io.quorate.paxos.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
@@ -15,7 +16,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Proposal;
-import io.quorate.core.quorum.EntryLog;
 import io.quorate.core.quorum.SnapshotInstaller;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import io.quorate.paxos.protocol.log.HardState.Ahead;

@@ -4,6 +4,7 @@ package io.quorate.raft.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
@@ -13,7 +14,6 @@ import io.quorate.core.log.Memory;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.quorum.EntryLog;
 import io.quorate.core.quorum.SnapshotInstaller;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,7 @@
 package io.quorate.vsr.protocol.log;
 
 import io.quorate.core.check.Check;
+import io.quorate.core.entries.EntryLog;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.log.ChainHash;
@@ -16,7 +17,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.quorum.EntryLog;
 import io.quorate.core.quorum.ReplicaLog;
 import io.quorate.vsr.message.LogShape;
 import io.quorate.vsr.protocol.group.Group;

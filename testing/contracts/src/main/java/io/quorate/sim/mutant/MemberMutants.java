@@ -58,7 +58,7 @@ public final class MemberMutants {
 
   /** A damaged configuration goes unread when a snapshot takes its place. */
   public static SourceMutant snapshotNamesNobody() {
-    String log = "io.quorate.core.quorum.EntryLog";
+    String log = "io.quorate.core.entries.EntryLog";
     return SourceMutant.named(
             "keep the old members (rule: Take the members from what replaces their entry)")
         .replace(log, "membersUnreadThrough(snapshot.slot())", "false")

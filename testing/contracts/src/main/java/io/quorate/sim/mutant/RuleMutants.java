@@ -84,7 +84,7 @@ public final class RuleMutants {
               off + " || one.in() >= other.in() ? one : other");
       case SYNC ->
           to.replace(
-              "io.quorate.core.quorum.EntryLog",
+              "io.quorate.core.entries.EntryLog",
               "    out.persist(write, released);",
               "    boolean early = "
                   + off

@@ -231,6 +231,7 @@ final class ArchitectureRules {
         || inside.contains(".message.")
         || inside.contains(".layout.")
         || isAtOrBelow(name, root + ".core.quorum")
+        || isAtOrBelow(name, root + ".core.entries")
         || isAtOrBelow(name, root + ".core.greeting")
         || name.equals(root + ".core.group")
         || isAtOrBelow(name, root + ".core.log")

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.quorum;
+package io.quorate.core.entries;
 
 import io.quorate.core.check.Check;
 import io.quorate.core.group.Configuration;

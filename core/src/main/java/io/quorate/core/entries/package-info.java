@@ -1,0 +1,11 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+/**
+ * SPI: The log of one replica, for protocols that keep it on a local disk. Pure.
+ *
+ * <p>Starting point: {@link io.quorate.core.entries.EntryLog}.
+ */
+@NullMarked
+package io.quorate.core.entries;
+
+import org.jspecify.annotations.NullMarked;
