@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * are completed and gateways flushed after leaving the critical section.
  */
 final class ClientSession implements Session {
-  private static final ToLongFunction<Backoff> AT_ONCE = backoff -> 0;
-
   /** One transmission of the window to one replica. Only the current one can cause a resend. */
   private final class Attempt implements ReplySink {
     private final NodeId node;
@@ -391,12 +389,12 @@ final class ClientSession implements Session {
       }
     }
     if (call == null) {
-      resendAfter(from, AT_ONCE);
+      resendAfter(from, unused -> 0);
     } else if (failure == null) {
       leave(from, refusal);
     } else {
       complete(call, sentTo, null, failure);
-      resendAfter(from, AT_ONCE);
+      resendAfter(from, unused -> 0);
     }
   }
 
@@ -408,7 +406,7 @@ final class ClientSession implements Session {
     }
     boolean known = current && client.route().leave(from.node, refusal);
     boolean atOnce = known && refusal.code() == RefusalCode.NOT_LEADER;
-    resendAfter(from, atOnce ? AT_ONCE : Backoff::whileNobodyLeads);
+    resendAfter(from, atOnce ? unused -> 0 : Backoff::whileNobodyLeads);
   }
 
   private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {
