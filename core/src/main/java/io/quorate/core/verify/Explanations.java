@@ -20,13 +20,18 @@ public final class Explanations {
         + " repair. See docs/upgrading.md";
   }
 
-  /** Explains why a replica refuses clients while no majority has decided. */
-  public static String of(MajorityCheck.Disputed verdict) {
+  /**
+   * Explains why a replica refuses clients while no majority has decided.
+   *
+   * @param answered whether this replica answered the command as the leader
+   */
+  public static String of(MajorityCheck.Disputed verdict, boolean answered) {
     return verdict.difference().describe()
         + " differs from that on "
         + verdict.peer()
-        + ", and no majority agrees with either replica. Start the missing voters, or see"
-        + " 'No majority agrees' in docs/upgrading.md";
+        + ", and no majority agrees with either replica. "
+        + (answered ? "This replica answered the command. " : "")
+        + "Start the missing voters, or see 'No majority agrees' in docs/upgrading.md";
   }
 
   /** Explains why a replica stops whose replay differs from the first run. */
@@ -35,6 +40,7 @@ public final class Explanations {
         + difference.describe()
         + " differs from the first run. No data was changed, so you can start the previous code"
         + " again. To change a rule or a result, raise StateMachine.version() and keep the old"
-        + " behavior while context.version() is lower";
+        + " behavior while context.version() is lower. If the code is unchanged, see"
+        + " 'A replica has diverged' in docs/upgrading.md";
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.core.verify.VerifyMessage.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,9 @@ public final class MajorityCheck {
   private long confirmedIndex;
   private @Nullable Position confirmed;
 
+  private long witnessedIndex;
+  private boolean unresolvedDispute;
+
   /** The end of the open round. */
   private @Nullable Position target;
 
@@ -79,6 +83,24 @@ public final class MajorityCheck {
   /** Returns the end of the last round that a majority confirmed; null if there was none. */
   public @Nullable Position confirmed() {
     return confirmed;
+  }
+
+  /**
+   * Returns the end of the last round that was confirmed with a peer, not by this replica alone.
+   */
+  public long witnessedIndex() {
+    return witnessedIndex;
+  }
+
+  /** Returns true if a dispute has ever ended only because the other replicas left. */
+  public boolean hadUnresolvedDispute() {
+    return unresolvedDispute;
+  }
+
+  /** Returns the record with which a replica remembers that it was outvoted in the open round. */
+  public ResultRecord recordOf(Outvoted verdict) {
+    return ResultRecord.ofMajority(
+        history, Objects.requireNonNull(target), version, verdict.difference());
   }
 
   /** Returns true while a round is open. */
@@ -202,6 +224,12 @@ public final class MajorityCheck {
     });
     Verdict verdict = count(voters, voting);
     if (verdict instanceof Confirmed) {
+      if (voting.isEmpty()) {
+        unresolvedDispute |=
+            witnesses.values().stream().anyMatch(peer -> peer.difference() != null);
+      } else {
+        witnessedIndex = end.index();
+      }
       confirmedIndex = end.index();
       confirmed = end;
       target = null;

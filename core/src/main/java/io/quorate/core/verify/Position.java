@@ -11,4 +11,8 @@ import io.quorate.core.log.ChainHash;
  * @param index of the last command
  * @param digest the latest digest at or before this slot
  */
-public record Position(long slot, long epoch, ChainHash hash, long index, Digest digest) {}
+public record Position(long slot, long epoch, ChainHash hash, long index, Digest digest) {
+  Position withDigest(Digest other) {
+    return new Position(slot, epoch, hash, index, other);
+  }
+}

@@ -99,7 +99,8 @@ public final class ReplayCheck {
       difference = expected.differenceFrom(history, version);
     }
     if (atEnd && difference == null) {
-      verifiedIndex = entry.lastIndex();
+      // The samples of an outvoted replica end at its first difference.
+      verifiedIndex = samples.isEmpty() ? 0 : samples.getLast().index();
       record = null;
     }
     return atEnd ? difference : null;

@@ -6,6 +6,7 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,33 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
   public static ResultRecord of(ResultHistory history, Position end, int version) {
     return new ResultRecord(
         version, end, history.sample(history.oldestPin(), end.index(), SAMPLES_MAX));
+  }
+
+  /**
+   * Creates the record of an outvoted replica, which its replay must reproduce: its own results up
+   * to the first difference, and there the result or digest of the majority.
+   */
+  public static ResultRecord ofMajority(
+      ResultHistory history, Position end, int version, Difference difference) {
+    if (difference.inDigest()) {
+      Digest theirs = new Digest(end.digest().slot(), end.digest().index(), difference.theirs());
+      return of(history, end.withDigest(theirs), version);
+    }
+    List<Sample> samples =
+        new ArrayList<>(history.sample(history.oldestPin(), difference.after(), SAMPLES_MAX));
+    if (samples.isEmpty() || samples.getLast().index() != difference.after()) {
+      samples = new ArrayList<>(List.of(new Sample(difference.after(), 0))); // any base will do
+    }
+    samples.add(new Sample(difference.through(), samples.getLast().sum() + difference.theirs()));
+    return new ResultRecord(version, end.withDigest(Digest.NONE), samples);
+  }
+
+  /** Returns the part of this record that describes the commands after an index. */
+  public ResultRecord after(long index) {
+    return new ResultRecord(
+        version,
+        end.digest().index() > index ? end : end.withDigest(Digest.NONE),
+        samples.stream().filter(sample -> sample.index() >= index).toList());
   }
 
   /** Returns the encoded record. */

@@ -81,7 +81,7 @@ public final class ApplyGuard {
     // This process wrote the entry, so a record of the previous run that is still ahead belongs to
     // a log that was replaced. Waiting for its end would block the leader forever.
     verifier.replay().abandon();
-    return verifier.allows(applier.appliedIndex());
+    return verifier.allowsLeading(applier.appliedIndex());
   }
 
   /**

@@ -84,6 +84,9 @@ public final class ResultVerifier implements Actor {
   private volatile @Nullable String dispute;
   private volatile @Nullable String suspension;
 
+  /** The last index before this replica's latest leadership. Others answered those commands. */
+  private volatile long inheritedIndex = NEVER;
+
   // The progress of the apply loop at which this actor needs a turn.
   private volatile long wakeSlot = NEVER;
   private volatile long wakeIndex;
@@ -95,6 +98,7 @@ public final class ResultVerifier implements Actor {
   private long suspendNanos = NEVER;
   private long saveNanos = Long.MIN_VALUE;
   private long savedSlot;
+  private boolean answeredDisputed;
   private @Nullable Consumer<@Nullable ResultRecord> afterFlush;
 
   /**
@@ -168,6 +172,12 @@ public final class ResultVerifier implements Actor {
     return false;
   }
 
+  /** Like {@link #allows}, for a new leader whose own entries start after this index. */
+  boolean allowsLeading(long index) {
+    inheritedIndex = index;
+    return allows(index);
+  }
+
   private boolean isAllowed(long index) {
     return !enabled || (index <= allowedIndex && doubt() == null);
   }
@@ -175,7 +185,7 @@ public final class ResultVerifier implements Actor {
   /**
    * Verifies and saves all results now, before an orderly shutdown.
    *
-   * @param then gets the saved record, or null if there is none
+   * @param then gets the results that other replicas must reproduce, or null if there are none
    */
   public void flush(Consumer<@Nullable ResultRecord> then) {
     if (!enabled || halt.halted()) {
@@ -278,6 +288,8 @@ public final class ResultVerifier implements Actor {
   private void act(MajorityCheck.Verdict verdict, long nowNanos) {
     if (verdict instanceof MajorityCheck.Outvoted outvoted) {
       dispute = Explanations.of(outvoted);
+      // The peers may have forgotten these results by the time this replica restarts.
+      file.save(check.recordOf(outvoted));
       halt.halt(Explanations.of(outvoted));
       onChange.run();
       return;
@@ -286,7 +298,7 @@ public final class ResultVerifier implements Actor {
     boolean wasDisputed = dispute != null;
     boolean wasWaitedFor = wantedIndex > allowedIndex;
     long before = allowedIndex;
-    dispute = verdict instanceof MajorityCheck.Disputed open ? Explanations.of(open) : null;
+    dispute = verdict instanceof MajorityCheck.Disputed open ? explain(open) : null;
     long unverifiable = verdict instanceof MajorityCheck.NoMajority ? wantedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
     if (dispute == null) {
@@ -304,10 +316,19 @@ public final class ResultVerifier implements Actor {
     }
   }
 
+  private String explain(MajorityCheck.Disputed open) {
+    if (dispute == null) { // a suspended leader resigns, so the role counts only at the start
+      answeredDisputed =
+          role.get().role() == Role.LEADER && inheritedIndex < open.difference().through();
+    }
+    return Explanations.of(open, answeredDisputed);
+  }
+
   /** Saves the confirmed results if that is due, and returns when it will be. */
   private long save(long nowNanos) {
     boolean flushing = afterFlush != null && (wantedIndex <= allowedIndex || dispute != null);
-    Position confirmed = check.confirmed();
+    // Results that may be wrong must not stop the corrected code at the next start.
+    Position confirmed = check.hadUnresolvedDispute() ? null : check.confirmed();
     boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
     if (!flushing && (!unsaved || nowNanos < saveNanos)) {
       return unsaved ? saveNanos : NEVER;
@@ -319,7 +340,9 @@ public final class ResultVerifier implements Actor {
       saveNanos = nowNanos + SAVE_EVERY_NANOS;
     }
     if (flushing) {
-      finishFlush(record);
+      // A lone leader's replay of another leader's commands is no evidence against other replicas.
+      boolean witnessed = check.witnessedIndex() >= inheritedIndex;
+      finishFlush(record == null || witnessed ? record : record.after(inheritedIndex));
     }
     return NEVER;
   }

@@ -18,8 +18,11 @@ import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.verify.Digest;
 import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.Sample;
 import io.quorate.core.verify.TestRun;
+import io.quorate.core.verify.VerifyMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,8 @@ final class ResultVerifierTest {
   private final TestRun log = new TestRun();
   private final MemoryFile file = new MemoryFile();
   private Runnable duringTurn = () -> {};
+  private final List<VerifyMessage> sent = new ArrayList<>();
+  private boolean objectStore;
   private int wakeUps;
 
   private ResultVerifier newVerifier() {
@@ -41,13 +46,13 @@ final class ResultVerifierTest {
         new ResultVerifier.Setup(
             SELF,
             true,
-            false,
+            objectStore,
             new ResultFile(file),
             () -> {
               duringTurn.run();
               return Configuration.ofVoters(List.of(SELF));
             },
-            (peer, message) -> {}),
+            (peer, message) -> sent.add(message)),
         1,
         applier.history(),
         () -> LEADER,
@@ -92,6 +97,47 @@ final class ResultVerifierTest {
 
     assertThat(guard.admits(own)).isTrue();
     assertThat(guard.suspension()).isNull();
+  }
+
+  @Test
+  void recordsNothingAfterADisputeThatEndedBecauseThePeerLeft() {
+    objectStore = true;
+    NodeId peer = NodeId.of("n2");
+    ResultVerifier verifier = newVerifier();
+    verifier.connected(peer, true);
+    applier.apply(log.apply(0), null);
+    verifier.turn(new Now(0, 0));
+    verifier.turn(new Now(SECOND, 0));
+    var request = (VerifyMessage.Request) sent.getLast();
+    List<Sample> different = List.of(new Sample(0, 0), new Sample(1, 42));
+    verifier.receive(peer, new VerifyMessage.Response(request, different, 1, Digest.NONE));
+    verifier.turn(new Now(SECOND, 0));
+    assertThat(verifier.doubt()).contains("differs");
+
+    verifier.disconnected(peer);
+
+    assertThat(flush(verifier)).isNull();
+    assertThat(file.read()).isNull();
+    assertThat(verifier.allows(1)).isTrue();
+  }
+
+  @Test
+  void aLoneLeaderPublishesOnlyTheResultsThatItAnswered() {
+    objectStore = true;
+    ResultVerifier verifier = newVerifier();
+    applier.apply(log.apply(0, 0), null);
+    assertThat(verifier.allowsLeading(2)).isFalse();
+    verifier.turn(new Now(0, 0));
+    applier.history().append(log.apply(0), new int[1], Digest.NONE);
+
+    assertThat(flush(verifier).samples()).extracting(Sample::index).containsExactly(2L, 3L);
+  }
+
+  private static @Nullable ResultRecord flush(ResultVerifier verifier) {
+    List<@Nullable ResultRecord> records = new ArrayList<>();
+    verifier.flush(records::add);
+    verifier.turn(new Now(SECOND, 0));
+    return records.getFirst();
   }
 
   @Test

@@ -46,6 +46,28 @@ public interface DivergenceContract {
   }
 
   @Test
+  default void anOutvotedReplicaStopsAgainAfterItsPeersHaveForgottenTheResult() {
+    SumGroup group = new SumGroup(backend());
+    SimNode broken = group.follower(0);
+    List<SimNode> correct = List.of(group.follower(1), group.leader());
+    group.breakReplica(broken, Code.THROWS);
+    group.add(TRIGGER);
+    group.awaitHalt(broken);
+    for (SimNode node : correct) {
+      node.order(new AdminCommand.TakeSnapshot());
+      group.run(Duration.ofSeconds(6));
+      group.deploy(node, Code.VERSION_1);
+    }
+    broken.expectHaltWithoutRestart();
+    group.deploy(broken, Code.THROWS);
+    group.until(
+        "it halts, or has installed a correct snapshot",
+        () -> broken.haltReason() != null || SumGroup.machineOf(broken).sum() == 8);
+    group.deploy(broken, Code.VERSION_1);
+    group.awaitHealthy(8);
+  }
+
+  @Test
   default void aLeaderThatThrowsHaltsAlone() {
     SumGroup group = new SumGroup(backend());
     SimNode broken = group.leader();
@@ -155,6 +177,8 @@ public interface DivergenceContract {
     group.run(Duration.ofSeconds(3));
     assertThat(read).isNotCompleted();
     assertThat(List.of(correct, broken)).allMatch(SimNode::isLive);
+    assertThat(reportOf(correct).health()).contains("This replica answered");
+    assertThat(reportOf(broken).health()).doesNotContain("This replica answered");
     absent.start();
     assertThat(group.awaitHalt(broken)).contains("diverged");
     group.until("the correct replica resumes", () -> !isSuspended(correct));

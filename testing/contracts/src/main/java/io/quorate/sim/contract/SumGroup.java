@@ -147,7 +147,7 @@ final class SumGroup {
     return requireNonNull(node.report());
   }
 
-  private static SumMachine machineOf(SimNode node) {
+  static SumMachine machineOf(SimNode node) {
     return (SumMachine) requireNonNull(node.stateMachine());
   }
 

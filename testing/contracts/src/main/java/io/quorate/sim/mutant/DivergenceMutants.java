@@ -19,7 +19,7 @@ public final class DivergenceMutants {
             mutant(
                 "lead before the state is verified",
                 GUARD,
-                "verifier.allows(applier.appliedIndex())",
+                "verifier.allowsLeading(applier.appliedIndex())",
                 "true"),
             test,
             "aDivergedReplicaDoesNotServeAsLeader",
@@ -33,6 +33,15 @@ public final class DivergenceMutants {
             test,
             "aDivergedReplicaWritesNoSnapshot",
             "snapshot"),
+        MutantCase.story(
+            mutant(
+                "forget at a restart that the replica was outvoted",
+                "runtime.apply.ResultVerifier",
+                "file.save(check.recordOf(outvoted));",
+                ""),
+            test,
+            "anOutvotedReplicaStopsAgainAfterItsPeersHaveForgottenTheResult",
+            "halts"),
         MutantCase.story(
             mutant(
                 "let one peer outvote a replica",
