@@ -53,13 +53,21 @@ public interface StateMachine {
   /**
    * Returns the lowest version that can apply a command. The leader rejects the command, without
    * logging it, if this method throws or if that version is not active yet. Must depend on nothing
-   * but the command; any thread may call it at any time.
+   * but the command. See {@link #validatesConcurrently} for the calling thread.
    *
    * @param command as submitted, perhaps malformed; owned by the callee
    * @throws IllegalArgumentException if the command cannot be decoded
    */
   default int requiredVersion(byte[] command) {
     return 1;
+  }
+
+  /**
+   * Returns true if any thread may call {@link #requiredVersion} at any time. Otherwise each new
+   * command first waits for the thread that applies commands. This is called once, at the start.
+   */
+  default boolean validatesConcurrently() {
+    return true;
   }
 
   /**

@@ -20,6 +20,17 @@ final class TypeArgument extends ClassValue<Codec<?>> {
         }
       };
 
+  /** Whether a class overrides {@code apply}, and so may accept commands in other formats. */
+  static final ClassValue<Boolean> ACCEPTS_ANY_BYTES =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> machine) {
+          Class<?> written = StateMachineNames.userClass(machine);
+          return overrides(written, "apply", byte[].class, ApplyContext.class)
+              && !overrides(written, "requiredVersionTyped", Object.class);
+        }
+      };
+
   private final int place;
   private final String method;
   private final boolean lenient;
@@ -39,7 +50,7 @@ final class TypeArgument extends ClassValue<Codec<?>> {
     return overrides(machine, method);
   }
 
-  static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
+  private static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
     try {
       return !machine
           .getMethod(method, parameters)

@@ -61,26 +61,34 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
 
   @Override
   default int requiredVersion(byte[] command) {
-    return TypedCalls.acceptsAnyBytes(this)
+    return TypeArgument.ACCEPTS_ANY_BYTES.get(getClass())
         ? 1
-        : requiredVersionTyped(TypedCalls.decodeCommand(this, command));
+        : requiredVersionTyped(commands().decode(command));
+  }
+
+  /**
+   * Returns false if this class overrides {@link #commands}, because a custom codec need not be
+   * thread-safe. Override this method too if it is.
+   */
+  @Override
+  default boolean validatesConcurrently() {
+    return !TypeArgument.COMMANDS.isOverriddenIn(StateMachineNames.userClass(getClass()));
   }
 
   @Override
   default byte[] apply(byte[] command, ApplyContext context) {
-    return TypedCalls.encodeResult(
-        this, applyTyped(TypedCalls.decodeCommand(this, command), context));
+    return results().encode(applyTyped(commands().decode(command), context));
   }
 
   @Override
   default byte[] query(byte[] query) {
-    return TypedCalls.encodeResult(this, queryTyped(TypedCalls.decodeQuery(this, query)));
+    return results().encode(queryTyped(queries().decode(query)));
   }
 
   @Override
   default byte[] query(byte[] query, QueryContext context) {
     return TypeArgument.answersBytes(getClass())
         ? query(query)
-        : TypedCalls.encodeResult(this, queryTyped(TypedCalls.decodeQuery(this, query), context));
+        : results().encode(queryTyped(queries().decode(query), context));
   }
 }

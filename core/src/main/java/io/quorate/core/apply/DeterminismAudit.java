@@ -112,6 +112,11 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   @Override
+  public boolean validatesConcurrently() {
+    return audited.validatesConcurrently();
+  }
+
+  @Override
   public int requiredVersion(byte[] command) {
     return audited.requiredVersion(command);
   }

@@ -66,6 +66,11 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   }
 
   @Override
+  public boolean validatesConcurrently() {
+    return true; // the codec has no state
+  }
+
+  @Override
   public boolean frees(byte[] command) {
     KvCommand decoded = KvCommand.decode(command);
     return decoded instanceof KvCommand.Delete || decoded instanceof KvCommand.EndLoad;

@@ -83,6 +83,7 @@ public final class ApplyLoop implements Actor {
       case Task.Reads asked -> reads.add(asked.calls(), asked.terms());
       case Task.Watch watch -> watchers.add(watch.question());
       case Task.Retry retry -> retries.add(retry, now);
+      case Task.Submit submit -> submit.action().run();
       case Task.TakeSnapshot take -> snapshots.take(now, take.sink(), take.tag());
     }
   }
@@ -113,6 +114,7 @@ public final class ApplyLoop implements Actor {
       case Task.Reads asked -> asked.calls().forEach(call -> reads.refuse(call, why));
       case Task.Watch watch -> watchers.refuse(watch.question(), why);
       case Task.Retry retry -> retries.refuse(retry, why);
+      case Task.Submit submit -> submit.action().run(); // it sees the halt, and refuses
       case Task.TakeSnapshot take -> replies.refuse(take.sink(), take.tag(), why);
     }
   }

@@ -58,7 +58,7 @@ public final class ApplyWatchdog {
 
   /** Takes a sample if one is due, and returns the time of the next. */
   public long turn(long nowNanos) {
-    if (queue.backlogBytes() == 0 || stallReason() != null) {
+    if (!queue.hasCommands() || stallReason() != null) {
       return Long.MAX_VALUE;
     }
     if (nowNanos >= sampleNanos) {

@@ -107,6 +107,11 @@ public final class VersionManager {
     return Math.max(notBeforeNanos, nowNanos + POLL_NANOS);
   }
 
+  /** Returns false if only the apply loop may call {@link #validate}. */
+  public boolean validatesConcurrently() {
+    return machine.validatesConcurrently();
+  }
+
   /** Returns why a user's command must not be logged; null if it may be. */
   public @Nullable Refusal validate(byte[] command, RoleChange role) {
     int required;

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class CommandHandler {
   private final ReplicaHealth health;
   private final ReplicaLoop loop;
+  private final Runnable wakeLoop;
+  private final boolean validatesConcurrently;
   private final Batcher batcher;
   private final ApplyQueue apply;
   private final ApplyProgress progress;
@@ -48,6 +50,7 @@ final class CommandHandler {
   CommandHandler(
       ReplicaHealth health,
       ReplicaLoop loop,
+      Runnable wakeLoop,
       Batcher batcher,
       ApplyQueue apply,
       ApplyProgress progress,
@@ -59,6 +62,8 @@ final class CommandHandler {
       Clock clock) {
     this.health = health;
     this.loop = loop;
+    this.wakeLoop = wakeLoop;
+    this.validatesConcurrently = versions.validatesConcurrently();
     this.batcher = batcher;
     this.apply = apply;
     this.progress = progress;
@@ -72,6 +77,36 @@ final class CommandHandler {
 
   /** Returns true if the command was admitted, and false if it was answered at once. */
   boolean submit(
+      GroupIdentity openedIn,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int bytes,
+      ReplySink sink,
+      long tag) {
+    if (validatesConcurrently) {
+      return submitNow(
+          openedIn, kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+    }
+    if (!admit(refusalOf(kind, sequence, bytes), bytes, sink, tag)) {
+      return false;
+    }
+    // Commands of all kinds pass through the apply loop, so that they stay in order.
+    byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
+    apply.offerSubmission(() -> {
+      batcher.admission().release((long) Slab.RECORD_HEADER_BYTES + bytes);
+      if (submitNow(
+          openedIn, kind, session, sequence, acknowledgedBelow, copy, 0, bytes, sink, tag)) {
+        wakeLoop.run();
+      }
+    });
+    return true;
+  }
+
+  private boolean submitNow(
       GroupIdentity openedIn,
       CommandKind kind,
       long session,
@@ -106,18 +141,7 @@ final class CommandHandler {
     if (refusal == null) {
       refusal = disk.refusalOf(kind, payload, offset, bytes);
     }
-    long admitted = (long) Slab.RECORD_HEADER_BYTES + bytes;
-    if (refusal == null && !batcher.admission().tryAdmit(admitted)) {
-      refusal =
-          Refusal.of(
-              RefusalCode.OVERLOADED,
-              "the replica holds "
-                  + batcher.admission().bytesMax()
-                  + " bytes of unanswered commands, as many as limits.in-flight allows");
-    }
-    if (refusal != null) {
-      metrics.commandsRefused().increment();
-      Replies.refuse(sink, tag, refusal);
+    if (!admit(refusal, bytes, sink, tag)) {
       return false;
     }
     if (kind == CommandKind.SESSION) {
@@ -134,6 +158,26 @@ final class CommandHandler {
       open(payload, offset, bytes, sink, tag);
     } else {
       batcher.append(kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+    }
+    return true;
+  }
+
+  /** Reserves memory for a command, unless it is refused. Returns false after a refusal. */
+  private boolean admit(@Nullable Refusal earlier, int bytes, ReplySink sink, long tag) {
+    Refusal refusal = earlier;
+    long admitted = (long) Slab.RECORD_HEADER_BYTES + bytes;
+    if (refusal == null && !batcher.admission().tryAdmit(admitted)) {
+      refusal =
+          Refusal.of(
+              RefusalCode.OVERLOADED,
+              "the replica holds "
+                  + batcher.admission().bytesMax()
+                  + " bytes of unanswered commands, as many as limits.in-flight allows");
+    }
+    if (refusal != null) {
+      metrics.commandsRefused().increment();
+      Replies.refuse(sink, tag, refusal);
+      return false;
     }
     return true;
   }

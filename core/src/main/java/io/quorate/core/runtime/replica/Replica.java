@@ -281,7 +281,17 @@ public final class Replica implements AutoCloseable {
             clock);
     var commands =
         new CommandHandler(
-            health, loop, batcher, tasks, progress, identity, versions, disk, limits, metrics,
+            health,
+            loop,
+            queue::wake,
+            batcher,
+            tasks,
+            progress,
+            identity,
+            versions,
+            disk,
+            limits,
+            metrics,
             clock);
     requests =
         new RequestHandler(

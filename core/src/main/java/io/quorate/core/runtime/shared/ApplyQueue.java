@@ -52,6 +52,9 @@ public final class ApplyQueue {
       }
     }
 
+    /** Submits or refuses a command whose validation is not thread-safe. */
+    record Submit(Runnable action) implements Request {}
+
     record TakeSnapshot(ReplySink sink, long tag) implements Request {}
   }
 
@@ -60,6 +63,7 @@ public final class ApplyQueue {
       new MpscUnboundedAtomicArrayQueue<>(1024);
   private final AtomicLong backlogBytes = new AtomicLong();
   private final AtomicLong repairs = new AtomicLong();
+  private final AtomicLong submissions = new AtomicLong();
   public final Waker waker = new Waker();
 
   /** A committed entry, the next one; by the replica's loop, which wakes afterwards. */
@@ -84,6 +88,21 @@ public final class ApplyQueue {
   public void onRepaired() {
     repairs.incrementAndGet();
     wake();
+  }
+
+  /** Queues a {@link Task.Submit}. The action also runs if the replica halts. */
+  public void offerSubmission(Runnable action) {
+    submissions.incrementAndGet();
+    offer(
+        new Task.Submit(() -> {
+          action.run();
+          submissions.decrementAndGet();
+        }));
+  }
+
+  /** Returns true if commands wait to be validated or applied. */
+  public boolean hasCommands() {
+    return backlogBytes.get() != 0 || submissions.get() != 0;
   }
 
   public void wake() {

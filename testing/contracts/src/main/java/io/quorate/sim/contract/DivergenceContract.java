@@ -139,7 +139,11 @@ public interface DivergenceContract {
 
   @Test
   default void theLeaderRejectsACommandThatItCannotDecode() {
-    SumGroup group = new SumGroup(backend());
+    assertRejectsGarbage(new SumGroup(backend()));
+    assertRejectsGarbage(new SumGroup(backend(), Code.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
+  }
+
+  private static void assertRejectsGarbage(SumGroup group) {
     CompletableFuture<Receipt> garbage = group.await(group.submit(new byte[] {1, 2, 3}));
     assertThatThrownBy(garbage::join)
         .cause()

@@ -22,6 +22,8 @@ final class SumMachine implements StateMachine {
     VERSION_1,
     /** Correct code of version 2. */
     VERSION_2,
+    /** Correct code of version 1 that must validate commands on the apply loop. */
+    NOT_THREAD_SAFE,
     /** Throws an exception. */
     THROWS,
     /** Throws an error. */
@@ -61,6 +63,11 @@ final class SumMachine implements StateMachine {
   }
 
   @Override
+  public boolean validatesConcurrently() {
+    return code != Code.NOT_THREAD_SAFE;
+  }
+
+  @Override
   public int requiredVersion(byte[] command) {
     decode(command);
     return 1;
@@ -82,7 +89,7 @@ final class SumMachine implements StateMachine {
         case CRASHES -> throw new StackOverflowError();
         case CHANGED_RULE -> sum += amount;
         case HIDDEN_STATE -> hidden++;
-        case VERSION_1, VERSION_2, CANNOT_DECODE -> {}
+        case VERSION_1, VERSION_2, NOT_THREAD_SAFE, CANNOT_DECODE -> {}
       }
     }
     sum += context.version() >= 2 ? 10L * amount : amount;

@@ -28,11 +28,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +55,7 @@ class TypedCallsTest {
 
   record Balance(String account, long amount) {}
 
-  private static final class Accounts implements TypedStateMachine<Command, Balance, String> {
+  private static class Accounts implements TypedStateMachine<Command, Balance, String> {
     private final CountDownLatch goOn = new CountDownLatch(1);
     private Map<String, Long> amounts = new TreeMap<>();
 
@@ -104,9 +107,13 @@ class TypedCallsTest {
 
   @BeforeEach
   void start() throws IOException {
+    start(machine, folder.resolve("default"));
+  }
+
+  private void start(Accounts machine, Path directory) throws IOException {
     String lone =
         "quorate { group = typed, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(folder, FreePorts.one());
+            .formatted(directory, FreePorts.one());
     node = QuorateNode.start(QuorateConfig.parse(lone, NodeId.of("n1")), machine);
     log = TypedLog.of(node.log(), new Accounts());
   }
@@ -115,6 +122,32 @@ class TypedCallsTest {
   void stop() {
     machine.goOn.countDown();
     node.close();
+  }
+
+  @Test
+  void aCustomCodecIsUsedOnlyByTheThreadThatAppliesCommands() throws IOException {
+    Codec<Command> codec = Codec.of(Command.class);
+    Set<String> threads = ConcurrentHashMap.newKeySet();
+    node.close();
+    start(
+        new Accounts() {
+          @Override
+          public Codec<Command> commands() {
+            return Codec.of(
+                codec::encode,
+                bytes -> {
+                  threads.add(Thread.currentThread().getName());
+                  return codec.decode(bytes);
+                });
+          }
+        },
+        folder.resolve("custom"));
+    var session = log.openSession().join();
+
+    var calls = Stream.generate(() -> session.submit(new Pay("ann", 1))).limit(500).toList();
+
+    assertThat(calls.getLast().join().result().amount()).isEqualTo(500);
+    assertThat(threads).singleElement().asString().endsWith("apply");
   }
 
   @Test

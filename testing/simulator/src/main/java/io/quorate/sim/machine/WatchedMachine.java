@@ -81,6 +81,11 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   }
 
   @Override
+  public boolean validatesConcurrently() {
+    return machine.validatesConcurrently();
+  }
+
+  @Override
   public int requiredVersion(byte[] command) {
     return machine.requiredVersion(command);
   }
