@@ -495,7 +495,8 @@ public final class QuorateNode implements AutoCloseable {
 
   /**
    * Ends in order: hands leadership over if this replica leads, lets go of its clients, stops, and
-   * closes its files. Blocks for a few seconds at most; twice is harmless.
+   * closes its files. Blocks for a few seconds, or up to {@code state-machine.apply-timeout} longer
+   * if the state machine does not return. A second call has no effect.
    */
   @Override
   public synchronized void close() {

@@ -75,7 +75,7 @@ final class SavedParts {
               + ", above version(): no replica could read the snapshot");
     }
     if (!autoUpgrade && format > active) {
-      throw new StateNotSaved(
+      throw StateNotSaved.postponed(
           "snapshots are postponed, because one of version "
               + format
               + " would prevent a rollback to the active version "

@@ -6,6 +6,8 @@ package io.quorate.core.apply;
 public final class StateNotSaved extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private boolean postponed;
+
   StateNotSaved(String stateMachine, Throwable cause) {
     super("the state machine " + stateMachine + " cannot save its state: " + cause, cause);
   }
@@ -13,5 +15,16 @@ public final class StateNotSaved extends RuntimeException {
   /** Creates the exception for a snapshot that is withheld for this reason. */
   public StateNotSaved(String reason) {
     super(reason);
+  }
+
+  static StateNotSaved postponed(String reason) {
+    StateNotSaved exception = new StateNotSaved(reason);
+    exception.postponed = true;
+    return exception;
+  }
+
+  /** Returns true if the snapshot only waits for a manual upgrade, which is not a fault. */
+  public boolean isPostponed() {
+    return postponed;
   }
 }

@@ -106,7 +106,7 @@ public final class SnapshotWriter implements Actor {
     SnapshotRef saved;
     try {
       saved = save(work, now);
-      disk.snapshotTrouble("");
+      disk.snapshotEnded(true, "");
       loop.report(new Event.SnapshotSaved(saved));
       request.set(null);
     } catch (NoSpace | StateNotSaved e) {
@@ -162,7 +162,8 @@ public final class SnapshotWriter implements Actor {
       LOG.warn("a snapshot was not taken: {}", why);
       LOG.debug("in full", failure);
     }
-    disk.snapshotTrouble(why);
+    boolean postponed = failure instanceof StateNotSaved notSaved && notSaved.isPostponed();
+    disk.snapshotEnded(false, postponed ? "" : why);
   }
 
   /** Answers whoever waits; once the replica is halted. */

@@ -40,6 +40,7 @@ public final class DiskMonitor {
 
   private volatile DiskRoom room = DiskRoom.ENOUGH;
   private volatile String others = "";
+  private volatile boolean lacksSnapshot;
   private volatile String snapshotTrouble = "";
 
   public DiskMonitor(LogStore log, StateMachine stateMachine, boolean logHere) {
@@ -99,14 +100,19 @@ public final class DiskMonitor {
     }
   }
 
-  /** The last snapshot did not fit, and why; empty: it did. */
-  public void snapshotTrouble(String why) {
-    snapshotTrouble = why;
+  /**
+   * Records the outcome of the last snapshot.
+   *
+   * @param fault makes the replica unhealthy; empty if there is none
+   */
+  public void snapshotEnded(boolean saved, String fault) {
+    lacksSnapshot = !saved;
+    snapshotTrouble = fault;
   }
 
-  /** Whether the last snapshot did not fit. */
+  /** Returns true if the last snapshot was not saved. */
   public boolean lacksSnapshot() {
-    return !snapshotTrouble.isEmpty();
+    return lacksSnapshot;
   }
 
   /** Why a command cannot be taken; null if it can. */

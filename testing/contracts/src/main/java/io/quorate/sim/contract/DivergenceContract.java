@@ -235,8 +235,10 @@ public interface DivergenceContract {
   default void aManualUpgradeKeepsARollbackPossible() {
     ApplyOptions manual = new ApplyOptions(false, true, Duration.ofSeconds(30), List.of());
     SumGroup group = new SumGroup(backend(), Code.VERSION_1, manual);
-    group.nodes().forEach(node -> group.deploy(node, Code.VERSION_2));
+    group.nodes().forEach(node -> group.deploy(node, Code.NEW_FORMAT));
     group.add(1);
+    group.nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
+    group.awaitHealthy(2);
     SimNode rolledBack = group.follower(0);
     group.deploy(rolledBack, Code.VERSION_1);
     group.awaitHealthy(2);

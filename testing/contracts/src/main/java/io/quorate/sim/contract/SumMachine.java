@@ -22,6 +22,8 @@ final class SumMachine implements StateMachine {
     VERSION_1,
     /** Correct code of version 2. */
     VERSION_2,
+    /** Correct code of version 2 whose snapshots version 1 cannot read. */
+    NEW_FORMAT,
     /** Correct code of version 1 that must validate commands on the apply loop. */
     NOT_THREAD_SAFE,
     /** Throws an exception. */
@@ -54,12 +56,12 @@ final class SumMachine implements StateMachine {
 
   @Override
   public int version() {
-    return code == Code.VERSION_2 ? 2 : 1;
+    return code == Code.VERSION_2 || code == Code.NEW_FORMAT ? 2 : 1;
   }
 
   @Override
   public int snapshotVersion() {
-    return 1;
+    return code == Code.NEW_FORMAT ? 2 : 1;
   }
 
   @Override
@@ -89,7 +91,7 @@ final class SumMachine implements StateMachine {
         case CRASHES -> throw new StackOverflowError();
         case CHANGED_RULE -> sum += amount;
         case HIDDEN_STATE -> hidden++;
-        case VERSION_1, VERSION_2, NOT_THREAD_SAFE, CANNOT_DECODE -> {}
+        case VERSION_1, VERSION_2, NEW_FORMAT, NOT_THREAD_SAFE, CANNOT_DECODE -> {}
       }
     }
     sum += context.version() >= 2 ? 10L * amount : amount;
