@@ -94,7 +94,7 @@ public final class MemberChangeTest {
   void aVoterThatIsLeavingCannotBeNamedAsSuccessor() {
     Fixture primary = Fixture.serving(1, 2);
     primary.change(new MemberChange.Remove(N3));
-    long request = primary.persist().acknowledge(N2, 4).handOver(N3);
+    long request = primary.persist().acknowledge(N2, 4).transfer(N3);
     assertThat(primary.out().admins).containsEntry(request, "UNSUPPORTED");
   }
 }
