@@ -51,6 +51,18 @@
 
   <build>
     <plugins>
+      <!-- The protobuf plugin of the backends resolves test dependencies even in "mvn compile", so
+           the test jar must exist by then. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <phase>compile</phase>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The backends' tests use the base classes in io.quorate.sim.fixture. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -58,6 +70,7 @@
         <executions>
           <execution>
             <id>test-jar</id>
+            <phase>compile</phase>
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -30,6 +30,17 @@
 
   <build>
     <plugins>
+      <!-- testing/contracts needs the test jar in the phase "compile"; its pom says why. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <phase>compile</phase>
+          </execution>
+        </executions>
+      </plugin>
       <!-- testing/contracts runs its suites on the toy protocol of these tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -37,6 +48,7 @@
         <executions>
           <execution>
             <id>test-jar</id>
+            <phase>compile</phase>
             <goals>
               <goal>test-jar</goal>
             </goals>
