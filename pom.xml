@@ -873,6 +873,7 @@
                 <sourceFileInclude>io/quorate/api/statemachine/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/api/typed/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/api/watch/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/core/entries/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/greeting/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/group/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/log/*.java</sourceFileInclude>

@@ -61,7 +61,7 @@ final class Signatures {
           | (raft\\.Raft|vsr\\.Vsr|paxos\\.Paxos|s3\\.S3)Config
           | s3\\.aws\\.effect\\.
           | rocksdb\\.RocksState
-          | core\\.(port\\.|client\\.ClientOptions|apply\\.DeterminismAudit)
+          | core\\.(port\\.|client\\.ClientOptions|apply\\.DeterminismAudit|entries\\.EntryLog)
           | core\\.protocol\\.(ReplicaStatus|RoleChange)
           | sim\\.(MachineSimulation|Backends|Simulation|SimResult|SimPlan|SimScript|Minimiser)
           | sim\\.(scenario\\.Scenario|check\\.)
