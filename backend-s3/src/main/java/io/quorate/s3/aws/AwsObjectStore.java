@@ -2,6 +2,7 @@
 
 package io.quorate.s3.aws;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -18,7 +19,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -303,10 +303,11 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   private static String crc32c(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bytes.length);
     return Base64.getEncoder()
-        .encodeToString(ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
+        .encodeToString(
+            ByteBuffer.allocate(Integer.BYTES)
+                .putInt(Checksums.crc32c(bytes, 0, bytes.length))
+                .array());
   }
 
   /** Runs work that may block, until this store is closed. */

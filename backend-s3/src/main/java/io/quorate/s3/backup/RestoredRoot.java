@@ -4,6 +4,7 @@ package io.quorate.s3.backup;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 
 /**
@@ -114,7 +114,7 @@ public final class RestoredRoot {
   }
 
   private static SnapshotRef write(GroupSeed seed, PartsOutput parts) throws IOException {
-    MessageDigest sum = sha256();
+    MessageDigest sum = Checksums.sha256();
     Counted counted = new Counted(new DigestOutputStream(parts, sum));
     try (counted) {
       seed.state().writeTo(counted);
@@ -140,14 +140,6 @@ public final class RestoredRoot {
         calls.delete(keys.part(place, part));
       }
     });
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   private static final class Counted extends OutputStream {

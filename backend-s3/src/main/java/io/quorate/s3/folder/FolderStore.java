@@ -2,6 +2,7 @@
 
 package io.quorate.s3.folder;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -160,7 +161,7 @@ public final class FolderStore implements ObjectStore {
 
   private ObjectResult write(List<String> names, byte[] bytes, int lock) throws IOException {
     files.write(names, bytes, lock);
-    return new ObjectResult.Stored(ObjectFiles.etag(bytes));
+    return new ObjectResult.Stored(Checksums.etag(bytes));
   }
 
   private ObjectResult list(String prefix, @Nullable String continuation) throws IOException {

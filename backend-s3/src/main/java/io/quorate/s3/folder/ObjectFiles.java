@@ -2,6 +2,7 @@
 
 package io.quorate.s3.folder;
 
+import io.quorate.core.log.Checksums;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,10 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,16 +66,6 @@ public final class ObjectFiles {
     }
   }
 
-  /** The ETag of these bytes: as at most S3 servers, equal bytes have equal ones. */
-  static String etag(byte[] bytes) {
-    try {
-      byte[] md5 = MessageDigest.getInstance("MD5").digest(bytes);
-      return '"' + HexFormat.of().formatHex(md5) + '"';
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has MD5", e);
-    }
-  }
-
   boolean exists(List<String> names) {
     return Files.exists(path(names));
   }
@@ -86,7 +74,7 @@ public final class ObjectFiles {
   @Nullable Contents read(List<String> names) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(path(names));
-      return new Contents(bytes, etag(bytes));
+      return new Contents(bytes, Checksums.etag(bytes));
     } catch (NoSuchFileException e) {
       return null;
     }

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.inspect;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.inspect.PrefixReport.Findings;
 import io.quorate.s3.layout.CorruptObject;
@@ -11,7 +12,6 @@ import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPart;
 import io.quorate.s3.layout.SnapshotPlace;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,7 @@ final class SnapshotCheck {
   private void verify(SnapshotPlace place) throws StoreUnreadable, CorruptObject {
     String key = keys.manifest(place);
     SnapshotManifest manifest = SnapshotManifest.decode(key, root.group(), place, present(key));
-    MessageDigest sum = sha256();
+    MessageDigest sum = Checksums.sha256();
     long size = 0;
     List<ObjectResult.Item> parts = reader.list(keys.parts(place));
     char zero = parts.isEmpty() ? '0' : ObjectKeys.zeroIn(parts.getFirst().key());
@@ -94,13 +94,5 @@ final class SnapshotCheck {
       throw new CorruptObject(key, "it is missing, and the root names its snapshot");
     }
     return object;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

@@ -3,11 +3,13 @@
 package io.quorate.s3.layout;
 
 import io.quorate.core.check.Check;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +44,6 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
   private static final int FORMAT_AT = 4;
   private static final int KIND_AT = 5;
   private static final int GROUP_AT = 8;
-  private static final int EPOCH_AT = 24;
-  private static final int SLOT_AT = 32;
-  private static final int WRITER_AT = 40;
-  private static final int PART_AT = 56;
   private static final int BODY_LENGTH_AT = 60;
   private static final int BODY_CRC_AT = 64;
   private static final int HEADER_CRC_AT = 68;
@@ -84,20 +82,11 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
   /** The object: this envelope, then the body. */
   public byte[] wrap(byte[] body) {
     Check.that(slot >= 0 && epoch >= 0, "slot %s, epoch %s", slot, epoch);
-    byte[] object = new byte[BYTES + body.length];
-    System.arraycopy(body, 0, object, BYTES, body.length);
-    Bytes.putInt(object, 0, MAGIC);
-    object[FORMAT_AT] = FORMAT;
-    object[KIND_AT] = (byte) kind.number;
-    putUuid(object, GROUP_AT, group);
-    Bytes.putLong(object, EPOCH_AT, epoch);
-    Bytes.putLong(object, SLOT_AT, slot);
-    putUuid(object, WRITER_AT, writer);
-    Bytes.putInt(object, PART_AT, part);
-    Bytes.putInt(object, BODY_LENGTH_AT, body.length);
-    Bytes.putInt(object, BODY_CRC_AT, crc(object, BYTES, body.length));
-    Bytes.putInt(object, HEADER_CRC_AT, crc(object, 0, HEADER_CRC_AT));
-    return object;
+    ByteWriter out = new ByteWriter(BYTES + body.length);
+    out.putInt(MAGIC).putByte(FORMAT).putByte(kind.number).putByte(0).putByte(0);
+    out.putUuid(group).putLong(epoch).putLong(slot).putUuid(writer).putInt(part);
+    out.putInt(body.length).putInt(Checksums.crc32c(body)).putCrc32c();
+    return out.putRaw(body).toBytes();
   }
 
   /**
@@ -113,7 +102,7 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
     if (Bytes.getInt(object, 0) != MAGIC) {
       throw new CorruptObject(key, "it does not begin like an object of Quorate");
     }
-    if (Bytes.getInt(object, HEADER_CRC_AT) != crc(object, 0, HEADER_CRC_AT)) {
+    if (Bytes.getInt(object, HEADER_CRC_AT) != Checksums.crc32c(object, 0, HEADER_CRC_AT)) {
       throw new CorruptObject(key, "the checksum of its envelope does not match");
     }
     if (object[FORMAT_AT] != FORMAT) {
@@ -133,16 +122,15 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
               + " bytes, its envelope says "
               + Bytes.getInt(object, BODY_LENGTH_AT));
     }
-    if (Bytes.getInt(object, BODY_CRC_AT) != crc(object, BYTES, body)) {
+    if (Bytes.getInt(object, BODY_CRC_AT) != Checksums.crc32c(object, BYTES, body)) {
       throw new CorruptObject(key, "the checksum of its body does not match");
     }
-    return new Envelope(
-        kind,
-        uuid(object, GROUP_AT),
-        Bytes.getLong(object, EPOCH_AT),
-        Bytes.getLong(object, SLOT_AT),
-        Bytes.getInt(object, PART_AT),
-        uuid(object, WRITER_AT));
+    var in = reader(key, object, GROUP_AT);
+    UUID group = in.getUuid();
+    long epoch = in.getLong();
+    long slot = in.getLong();
+    UUID writer = in.getUuid();
+    return new Envelope(kind, group, epoch, slot, in.getInt(), writer);
   }
 
   /** What stands behind the envelope of an object. */
@@ -171,18 +159,20 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
     }
   }
 
-  private static void putUuid(byte[] bytes, int at, UUID value) {
-    Bytes.putLong(bytes, at, value.getMostSignificantBits());
-    Bytes.putLong(bytes, at + Long.BYTES, value.getLeastSignificantBits());
+  /** Returns a reader for the body of an object. */
+  static ByteReader<CorruptObject> fields(String key, byte[] object) throws CorruptObject {
+    return reader(key, object, BYTES);
   }
 
-  private static UUID uuid(byte[] bytes, int at) {
-    return new UUID(Bytes.getLong(bytes, at), Bytes.getLong(bytes, at + Long.BYTES));
-  }
-
-  private static int crc(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
+  private static ByteReader<CorruptObject> reader(String key, byte[] object, int offset)
+      throws CorruptObject {
+    var errors =
+        new ByteReader.Errors<>(
+            reason -> new CorruptObject(key, reason),
+            "it ends in the middle of a field",
+            count -> "it has " + count + " bytes too many");
+    var in = new ByteReader<>(object, errors);
+    in.skip(offset);
+    return in;
   }
 }

@@ -4,10 +4,10 @@ package io.quorate.s3.layout;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +41,9 @@ public final class ObjectKeys {
    * @param base what all keys begin with; empty for none
    */
   public ObjectKeys(String base, GroupId group) {
-    CRC32C crc = new CRC32C();
-    crc.update(group.value().getBytes(StandardCharsets.UTF_8));
-    String spread = HexFormat.of().toHexDigits((byte) crc.getValue());
+    String spread =
+        HexFormat.of()
+            .toHexDigits((byte) Checksums.crc32c(group.value().getBytes(StandardCharsets.UTF_8)));
     this.prefix = (base.isEmpty() ? "" : base + "/") + spread + "/" + group.value() + "/";
   }
 

@@ -3,6 +3,7 @@
 package io.quorate.s3.layout;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.log.ByteWriter;
 import java.util.UUID;
 
 /**
@@ -18,8 +19,8 @@ public record Registration(NodeId node, String address, UUID incarnation, boolea
 
   /** The object as bytes. */
   public byte[] bytes(UUID group) {
-    FieldWriter fields = new FieldWriter();
-    fields.text(node.value()).text(address).number(own ? 1 : 0);
+    ByteWriter fields = new ByteWriter();
+    fields.putText(node.value()).putText(address).putInt(own ? 1 : 0);
     return new Envelope(Envelope.Kind.NODE, group, 0, 0, 0, incarnation).wrap(fields.toBytes());
   }
 
@@ -35,11 +36,11 @@ public record Registration(NodeId node, String address, UUID incarnation, boolea
     if (envelope.kind() != Envelope.Kind.NODE) {
       throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a registration");
     }
-    FieldReader fields = new FieldReader(key, object);
-    String name = fields.text();
+    var fields = Envelope.fields(key, object);
+    String name = fields.getText();
     if (!name.equals(node.value())) {
       throw new CorruptObject(key, "it is the registration of " + name);
     }
-    return new Registration(node, fields.text(), envelope.writer(), fields.present());
+    return new Registration(node, fields.getText(), envelope.writer(), fields.getFlag());
   }
 }

@@ -4,6 +4,8 @@ package io.quorate.s3.layout;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.ChainHash;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,22 +20,22 @@ final class RootFormat {
   private RootFormat() {}
 
   static byte[] encode(Root root) {
-    FieldWriter fields = new FieldWriter();
-    fields.text(root.name().value()).uuid(root.nonce()).text(root.leader().node().value());
-    fields.number(root.segments().size());
+    ByteWriter fields = new ByteWriter();
+    fields.putText(root.name().value()).putUuid(root.nonce()).putText(root.leader().node().value());
+    fields.putInt(root.segments().size());
     for (Segment segment : root.segments()) {
-      fields.number(segment.epoch()).number(segment.start()).number(segment.end());
-      fields.hash(segment.parent());
+      fields.putLong(segment.epoch()).putLong(segment.start()).putLong(segment.end());
+      fields.putHash(segment.parent());
     }
     place(fields, root.snapshot());
     place(fields, root.previousSnapshot());
-    fields.number(root.truncateSlot());
-    fields.number(root.history().size());
+    fields.putLong(root.truncateSlot());
+    fields.putInt(root.history().size());
     for (Sealed sealed : root.history()) {
-      fields.number(sealed.epoch()).number(sealed.end()).hash(sealed.hash());
+      fields.putLong(sealed.epoch()).putLong(sealed.end()).putHash(sealed.hash());
     }
-    fields.number(root.leaseMillis()).number(root.timeFloorNanos());
-    fields.number(root.state().number());
+    fields.putLong(root.leaseMillis()).putLong(root.timeFloorNanos());
+    fields.putInt(root.state().number());
     return new Envelope(
             Envelope.Kind.ROOT,
             root.group(),
@@ -49,9 +51,9 @@ final class RootFormat {
     if (envelope.kind() != Envelope.Kind.ROOT) {
       throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a root");
     }
-    FieldReader fields = new FieldReader(key, object);
+    var fields = Envelope.fields(key, object);
     try {
-      GroupId found = GroupId.of(fields.text());
+      GroupId found = GroupId.of(fields.getText());
       if (!found.equals(name)) {
         throw new CorruptObject(key, "it is the root of group " + found + ", not of " + name);
       }
@@ -61,24 +63,26 @@ final class RootFormat {
     }
   }
 
-  private static Root fields(String key, GroupId name, Envelope envelope, FieldReader fields)
+  private static Root fields(
+      String key, GroupId name, Envelope envelope, ByteReader<CorruptObject> fields)
       throws CorruptObject {
-    UUID nonce = fields.uuid();
-    Leader leader = new Leader(NodeId.of(fields.text()), envelope.writer());
+    UUID nonce = fields.getUuid();
+    Leader leader = new Leader(NodeId.of(fields.getText()), envelope.writer());
     List<Segment> segments = new ArrayList<>();
-    for (int left = fields.count(SEGMENT_BYTES); left > 0; left--) {
-      segments.add(new Segment(fields.number(), fields.number(), fields.number(), fields.hash()));
+    for (int left = fields.getCount(SEGMENT_BYTES); left > 0; left--) {
+      segments.add(
+          new Segment(fields.getLong(), fields.getLong(), fields.getLong(), fields.getHash()));
     }
     SnapshotPlace snapshot = place(fields);
     SnapshotPlace previous = place(fields);
-    long truncateSlot = fields.number();
+    long truncateSlot = fields.getLong();
     List<Sealed> history = new ArrayList<>();
-    for (int left = fields.count(SEALED_BYTES); left > 0; left--) {
-      history.add(new Sealed(fields.number(), fields.number(), fields.hash()));
+    for (int left = fields.getCount(SEALED_BYTES); left > 0; left--) {
+      history.add(new Sealed(fields.getLong(), fields.getLong(), fields.getHash()));
     }
-    long leaseMillis = fields.number();
-    long timeFloorNanos = fields.number();
-    int number = fields.integer();
+    long leaseMillis = fields.getLong();
+    long timeFloorNanos = fields.getLong();
+    int number = fields.getInt();
     fields.end();
     Root.State state = Root.State.ofNumber(number);
     if (state == null) {
@@ -101,25 +105,26 @@ final class RootFormat {
         state);
   }
 
-  private static void place(FieldWriter fields, @Nullable SnapshotPlace place) {
+  private static void place(ByteWriter fields, @Nullable SnapshotPlace place) {
     if (place == null) {
-      fields.number(0);
+      fields.putInt(0);
       return;
     }
-    fields.number(1).number(place.slot()).number(place.epoch()).number(place.nonce());
-    fields.hash(place.hash()).number(place.lastIndex()).number(place.sizeBytes());
+    fields.putInt(1).putLong(place.slot()).putLong(place.epoch()).putLong(place.nonce());
+    fields.putHash(place.hash()).putLong(place.lastIndex()).putLong(place.sizeBytes());
   }
 
-  private static @Nullable SnapshotPlace place(FieldReader fields) throws CorruptObject {
-    if (!fields.present()) {
+  private static @Nullable SnapshotPlace place(ByteReader<CorruptObject> fields)
+      throws CorruptObject {
+    if (!fields.getFlag()) {
       return null;
     }
     return new SnapshotPlace(
-        fields.number(),
-        fields.number(),
-        fields.number(),
-        fields.hash(),
-        fields.number(),
-        fields.number());
+        fields.getLong(),
+        fields.getLong(),
+        fields.getLong(),
+        fields.getHash(),
+        fields.getLong(),
+        fields.getLong());
   }
 }

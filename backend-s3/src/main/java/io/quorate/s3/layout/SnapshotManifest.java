@@ -2,6 +2,7 @@
 
 package io.quorate.s3.layout;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
 import java.util.UUID;
 
@@ -45,10 +46,10 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
 
   /** The object as bytes. */
   public byte[] bytes(UUID group, UUID writer) {
-    FieldWriter fields = new FieldWriter();
-    fields.text(snapshot.id()).hash(snapshot.hash()).number(snapshot.lastIndex());
-    fields.number(snapshot.timeFloorNanos()).blob(snapshot.configuration());
-    fields.number(snapshot.sizeBytes()).blob(snapshot.sha256()).number(partBytes);
+    ByteWriter fields = new ByteWriter();
+    fields.putText(snapshot.id()).putHash(snapshot.hash()).putLong(snapshot.lastIndex());
+    fields.putLong(snapshot.timeFloorNanos()).putBytes(snapshot.configuration());
+    fields.putLong(snapshot.sizeBytes()).putBytes(snapshot.sha256()).putInt(partBytes);
     return new Envelope(Envelope.Kind.MANIFEST, group, snapshot.epoch(), snapshot.slot(), 0, writer)
         .wrap(fields.toBytes());
   }
@@ -65,15 +66,15 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     if (envelope.kind() != Envelope.Kind.MANIFEST) {
       throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a manifest");
     }
-    FieldReader fields = new FieldReader(key, object);
-    String id = fields.text();
-    var hash = fields.hash();
-    long lastIndex = fields.number();
-    long timeFloorNanos = fields.number();
-    byte[] configuration = fields.blob();
-    long sizeBytes = fields.number();
-    byte[] sha256 = fields.blob();
-    int partBytes = fields.integer();
+    var fields = Envelope.fields(key, object);
+    String id = fields.getText();
+    var hash = fields.getHash();
+    long lastIndex = fields.getLong();
+    long timeFloorNanos = fields.getLong();
+    byte[] configuration = fields.getBytes();
+    long sizeBytes = fields.getLong();
+    byte[] sha256 = fields.getBytes();
+    int partBytes = fields.getInt();
     fields.end();
     if (!hash.equals(place.hash()) || sizeBytes != place.sizeBytes()) {
       throw new CorruptObject(

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.layout;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import java.util.UUID;
@@ -58,8 +59,8 @@ public sealed interface StoredObject {
       implements StoredObject {
     @Override
     public byte[] bytes(UUID group) {
-      FieldWriter fields = new FieldWriter();
-      fields.number(rootVersion).number(reason.number()).number(timeNanos);
+      ByteWriter fields = new ByteWriter();
+      fields.putLong(rootVersion).putInt(reason.number()).putLong(timeNanos);
       return new Envelope(Envelope.Kind.SEAL, group, epoch, slot, 0, sealer).wrap(fields.toBytes());
     }
   }
@@ -124,10 +125,10 @@ public sealed interface StoredObject {
   }
 
   private static Seal seal(String key, Envelope envelope, byte[] object) throws CorruptObject {
-    FieldReader fields = new FieldReader(key, object);
-    long rootVersion = fields.number();
-    int number = fields.integer();
-    long timeNanos = fields.number();
+    var fields = Envelope.fields(key, object);
+    long rootVersion = fields.getLong();
+    int number = fields.getInt();
+    long timeNanos = fields.getLong();
     fields.end();
     Reason reason = Reason.ofNumber(number);
     if (reason == null) {

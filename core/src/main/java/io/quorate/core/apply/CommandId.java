@@ -2,8 +2,8 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.core.log.Checksums;
 import java.util.HexFormat;
-import java.util.zip.CRC32C;
 
 /**
  * Identifies a logged command, as in {@code 4711-9f3a12c4}. The checksum of its bytes ensures that
@@ -14,9 +14,7 @@ public record CommandId(long index, int checksum) {
 
   /** Returns the id of the command with this index and payload. */
   public static CommandId of(long index, byte[] payload) {
-    CRC32C crc = new CRC32C();
-    crc.update(payload);
-    return new CommandId(index, (int) crc.getValue());
+    return new CommandId(index, Checksums.crc32c(payload));
   }
 
   /** Parses what {@link #toString} returns; throws {@link IllegalArgumentException} otherwise. */

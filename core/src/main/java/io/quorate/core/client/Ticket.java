@@ -3,9 +3,9 @@
 package io.quorate.core.client;
 
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.session.OpenSession;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * What a later process needs to submit a command once more as the same one. Kept by users.
@@ -56,8 +56,6 @@ record Ticket(
   }
 
   private static int checksum(byte[] ticket) {
-    CRC32C sum = new CRC32C();
-    sum.update(ticket, 8, ticket.length - 8);
-    return (int) sum.getValue();
+    return Checksums.crc32c(ticket, 8, ticket.length - 8);
   }
 }

@@ -3,6 +3,8 @@
 package io.quorate.core.group;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
 
   /** As bytes. */
   public byte[] encode() {
-    Packed.Writer out = new Packed.Writer();
+    ByteWriter out = new ByteWriter();
     out.putByte(forced ? 1 : 0);
     switch (change) {
       case MemberChange.Add add ->
@@ -30,11 +32,11 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
       case MemberChange.Remove remove -> write(out, REMOVE, remove.node(), "", "");
       case MemberChange.Move move -> write(out, MOVE, move.node(), move.address(), "");
     }
-    return from == null ? out.toBytes() : out.putAll(from.encode()).toBytes();
+    return from == null ? out.toBytes() : out.putRaw(from.encode()).toBytes();
   }
 
-  private static void write(Packed.Writer out, int kind, NodeId node, String address, String gone) {
-    out.putByte(kind).putText(node.value()).putText(address).putText(gone);
+  private static void write(ByteWriter out, int kind, NodeId node, String address, String gone) {
+    out.putByte(kind).putShortText(node.value()).putShortText(address).putShortText(gone);
   }
 
   /**
@@ -44,12 +46,12 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
    */
   public static ChangeRequest decode(byte[] bytes) {
     try {
-      Packed.Reader in = new Packed.Reader(bytes);
-      boolean forced = in.takeByte() == 1;
-      int kind = in.takeByte();
-      NodeId node = NodeId.of(in.takeText());
-      String address = in.takeText();
-      String gone = in.takeText();
+      var in = new ByteReader<>(bytes, Configuration.MALFORMED);
+      boolean forced = in.getByte() == 1;
+      int kind = in.getByte();
+      NodeId node = NodeId.of(in.getShortText());
+      String address = in.getShortText();
+      String gone = in.getShortText();
       MemberChange change =
           switch (kind) {
             case ADD -> new MemberChange.Add(node, address, false);
@@ -61,7 +63,7 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
                 throw new IllegalArgumentException(
                     "change " + kind + " of the members is not known to this release");
           };
-      byte[] rest = in.takeRest();
+      byte[] rest = in.getRaw(in.remaining());
       return new ChangeRequest(
           change, rest.length == 0 ? null : Configuration.decode(rest), forced);
     } catch (IndexOutOfBoundsException e) {

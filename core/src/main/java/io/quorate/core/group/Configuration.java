@@ -4,6 +4,8 @@ package io.quorate.core.group;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -30,6 +32,9 @@ public final class Configuration {
 
   private static final byte VOTERS = 1;
   private static final byte MEMBERS = 2;
+
+  static final ByteReader.Errors<IndexOutOfBoundsException> MALFORMED =
+      ByteReader.Errors.of("a configuration", IndexOutOfBoundsException::new);
 
   private final List<Member> members;
   private final long firstEpoch;
@@ -185,7 +190,7 @@ public final class Configuration {
     boolean plain =
         firstEpoch == 0
             && members.stream().allMatch(m -> m.part() == Part.VOTER && m.address().isEmpty());
-    Packed.Writer out = new Packed.Writer();
+    ByteWriter out = new ByteWriter();
     out.putByte(plain ? VOTERS : MEMBERS);
     if (!plain) {
       out.putLong(firstEpoch);
@@ -197,9 +202,9 @@ public final class Configuration {
       } else {
         NodeId gone = member.inPlaceOf();
         out.putByte(member.part().ordinal())
-            .putText(member.node().value())
-            .putText(member.address())
-            .putText(gone == null ? "" : gone.value());
+            .putShortText(member.node().value())
+            .putShortText(member.address())
+            .putShortText(gone == null ? "" : gone.value());
       }
     }
     return out.toBytes();
@@ -212,23 +217,23 @@ public final class Configuration {
     Check.that(
         bytes.length >= 5 && (bytes[0] == VOTERS || bytes[0] == MEMBERS),
         "configuration of an unknown format");
-    Packed.Reader in = new Packed.Reader(bytes);
-    boolean plain = in.takeByte() == VOTERS;
-    long firstEpoch = plain ? 0 : in.takeLong();
-    int count = in.takeInt();
+    var in = new ByteReader<>(bytes, MALFORMED);
+    boolean plain = in.getByte() == VOTERS;
+    long firstEpoch = plain ? 0 : in.getLong();
+    int count = in.getInt();
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       if (plain) {
-        members.add(new Member(NodeId.of(in.takeName()), Part.VOTER, ""));
+        members.add(new Member(NodeId.of(in.getName()), Part.VOTER, ""));
       } else {
-        Part part = Part.values()[in.takeByte()];
-        NodeId node = NodeId.of(in.takeText());
-        String address = in.takeText();
-        String gone = in.takeText();
+        Part part = Part.values()[in.getByte()];
+        NodeId node = NodeId.of(in.getShortText());
+        String address = in.getShortText();
+        String gone = in.getShortText();
         members.add(new Member(node, part, address, gone.isEmpty() ? null : NodeId.of(gone)));
       }
     }
-    int end = in.at();
+    int end = bytes.length - in.remaining();
     Check.that(end == bytes.length, "configuration of %s bytes ends at %s", bytes.length, end);
     return new Configuration(members, firstEpoch);
   }

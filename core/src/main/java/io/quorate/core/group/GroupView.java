@@ -2,6 +2,7 @@
 
 package io.quorate.core.group;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import java.util.Arrays;
 
@@ -13,11 +14,7 @@ import java.util.Arrays;
 public record GroupView(long slot, Configuration configuration) {
   /** As bytes, for callers elsewhere. */
   public byte[] encode() {
-    byte[] encoded = configuration.encode();
-    byte[] bytes = new byte[8 + encoded.length];
-    Bytes.putLong(bytes, 0, slot);
-    System.arraycopy(encoded, 0, bytes, 8, encoded.length);
-    return bytes;
+    return new ByteWriter().putLong(slot).putRaw(configuration.encode()).toBytes();
   }
 
   /** Reads what {@link #encode} wrote. */

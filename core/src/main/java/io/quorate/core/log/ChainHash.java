@@ -3,7 +3,6 @@
 package io.quorate.core.log;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -18,12 +17,7 @@ public record ChainHash(long high, long low) {
   public static final ChainHash ROOT = new ChainHash(0, 0);
 
   static ChainHash of(byte[] bytes, int offset, int length) {
-    MessageDigest sha256;
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    MessageDigest sha256 = Checksums.sha256();
     sha256.update(bytes, offset, length);
     return read(sha256.digest(), 0);
   }

@@ -3,7 +3,6 @@
 package io.quorate.core.log;
 
 import io.quorate.core.check.Check;
-import java.util.zip.CRC32C;
 
 /**
  * One entry of the replicated log: the unit of consensus. It is encoded once, by the leader that
@@ -89,8 +88,9 @@ public final class Entry {
     parent.write(frame, PARENT_AT);
     bodyHash(frame).write(frame, BODY_HASH_AT);
     ChainHash.of(frame, 0, HASH_AT).write(frame, HASH_AT);
-    Bytes.putInt(frame, BODY_CRC_AT, crc(frame, HEADER_BYTES, frame.length - HEADER_BYTES));
-    Bytes.putInt(frame, HEADER_CRC_AT, crc(frame, 0, HEADER_CRC_AT));
+    Bytes.putInt(
+        frame, BODY_CRC_AT, Checksums.crc32c(frame, HEADER_BYTES, frame.length - HEADER_BYTES));
+    Bytes.putInt(frame, HEADER_CRC_AT, Checksums.crc32c(frame, 0, HEADER_CRC_AT));
     return new Entry(frame, kind, slot, epoch);
   }
 
@@ -134,7 +134,7 @@ public final class Entry {
 
   /** Checks the checksum of a header and what it says of format and kind; returns the kind. */
   static EntryKind checkedKind(byte[] frame) throws CorruptEntry {
-    if (Bytes.getInt(frame, HEADER_CRC_AT) != crc(frame, 0, HEADER_CRC_AT)) {
+    if (Bytes.getInt(frame, HEADER_CRC_AT) != Checksums.crc32c(frame, 0, HEADER_CRC_AT)) {
       throw new CorruptEntry("checksum of the entry header does not match");
     }
     if (frame[0] != VERSION) {
@@ -149,7 +149,7 @@ public final class Entry {
 
   /** Checks the body against the header's checksum. */
   public void verifyBody() throws CorruptEntry {
-    int found = crc(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
+    int found = Checksums.crc32c(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     if (Bytes.getInt(frame, BODY_CRC_AT) != found) {
       throw new CorruptEntry("checksum of the body of slot " + slot + " does not match");
     }
@@ -244,11 +244,5 @@ public final class Entry {
 
   private static ChainHash bodyHash(byte[] frame) {
     return ChainHash.of(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
-  }
-
-  private static int crc(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
   }
 }

@@ -3,6 +3,8 @@
 package io.quorate.core.outbox;
 
 import io.quorate.api.statemachine.QueryContext;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +28,7 @@ public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean mo
   public record Query(Origin after, boolean deadOnly) implements Question {
     /** As it is sent. */
     public byte[] encode() {
-      return new Fields.Writer().put(after).put((byte) (deadOnly ? 1 : 0)).toBytes();
+      return after.writeTo(new ByteWriter()).putByte(deadOnly ? 1 : 0).toBytes();
     }
 
     /**
@@ -35,21 +37,21 @@ public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean mo
      * @throws IllegalArgumentException if it is something else
      */
     public static Query decode(byte[] bytes) {
-      Fields.Reader in = new Fields.Reader(bytes);
-      Query query = new Query(in.origin(), in.octet() != 0);
+      var in = new ByteReader<>(bytes, FrozenOutbox.MALFORMED);
+      Query query = new Query(Origin.read(in), in.getByte() != 0);
       in.end();
       return query;
     }
 
     @Override
     public byte[] answer(Outbox outbox, QueryContext now) {
-      Fields.Writer out = new Fields.Writer().put(now.timeNanos());
+      ByteWriter out = new ByteWriter().putLong(now.timeNanos());
       int count = 0;
       for (WaitingEffect effect : outbox.effects().after(after, deadOnly)) {
         if (count == EFFECTS_MAX || out.length() > BYTES_MAX) {
-          return out.put(new byte[0]).toBytes();
+          return out.putBytes(new byte[0]).toBytes();
         }
-        out.put(FrozenOutbox.encode(effect));
+        out.putBytes(FrozenOutbox.encode(effect));
         count++;
       }
       return out.toBytes();
@@ -62,11 +64,11 @@ public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean mo
    * @throws IllegalArgumentException if it is something else
    */
   public static EffectPage decode(byte[] answer) {
-    Fields.Reader in = new Fields.Reader(answer);
-    long timeNanos = in.longNumber();
+    var in = new ByteReader<>(answer, FrozenOutbox.MALFORMED);
+    long timeNanos = in.getLong();
     List<WaitingEffect> effects = new ArrayList<>();
-    while (!in.isAtEnd()) {
-      byte[] record = in.octets();
+    while (in.remaining() > 0) {
+      byte[] record = in.getBytes();
       if (record.length == 0) {
         return new EffectPage(effects, timeNanos, true);
       }

@@ -2,6 +2,7 @@
 
 package io.quorate.core.outbox;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 
 /**
@@ -19,11 +20,7 @@ public record Firing(long dueNanos, Origin origin) {
 
   /** As it is logged. */
   public byte[] encode() {
-    byte[] bytes = new byte[BYTES];
-    Bytes.putLong(bytes, 0, dueNanos);
-    Bytes.putLong(bytes, 8, origin.index());
-    Bytes.putInt(bytes, 16, origin.ordinal());
-    return bytes;
+    return origin.writeTo(new ByteWriter(BYTES).putLong(dueNanos)).toBytes();
   }
 
   /**

@@ -3,6 +3,8 @@
 package io.quorate.core.outbox;
 
 import io.quorate.api.effect.Effect;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 
 /**
  * The content of an {@link Outbox} at one slot; immutable.
@@ -17,6 +19,9 @@ import io.quorate.api.effect.Effect;
  * </pre>
  */
 public final class FrozenOutbox {
+  static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
+      ByteReader.Errors.of("a timer or an effect", IllegalArgumentException::new);
+
   private final Timer[] timers;
   private final WaitingEffect[] effects;
 
@@ -32,53 +37,56 @@ public final class FrozenOutbox {
 
   /** One record, encoded. */
   public byte[] record(int ordinal) {
-    Fields.Writer out = new Fields.Writer();
+    ByteWriter out = new ByteWriter();
     if (ordinal == 0) {
-      return out.put(timers.length).put(effects.length).toBytes();
+      return out.putInt(timers.length).putInt(effects.length).toBytes();
     }
     if (ordinal <= timers.length) {
       Timer timer = timers[ordinal - 1];
-      return out.put(timer.origin())
-          .put(timer.dueNanos())
-          .put(timer.name())
-          .put(timer.command())
+      return timer
+          .origin()
+          .writeTo(out)
+          .putLong(timer.dueNanos())
+          .putText(timer.name())
+          .putBytes(timer.command())
           .toBytes();
     }
     return encode(effects[ordinal - 1 - timers.length]);
   }
 
   static byte[] encode(WaitingEffect effect) {
-    return new Fields.Writer()
-        .put(effect.origin())
-        .put(effect.emittedNanos())
-        .put(effect.failures())
-        .put(effect.notBeforeNanos())
-        .put((byte) (effect.dead() ? 1 : 0))
-        .put(effect.trouble())
-        .put(effect.effect().type())
-        .put(effect.effect().key())
-        .put(effect.effect().payload())
+    return effect
+        .origin()
+        .writeTo(new ByteWriter())
+        .putLong(effect.emittedNanos())
+        .putInt(effect.failures())
+        .putLong(effect.notBeforeNanos())
+        .putByte(effect.dead() ? 1 : 0)
+        .putText(effect.trouble())
+        .putText(effect.effect().type())
+        .putText(effect.effect().key())
+        .putBytes(effect.effect().payload())
         .toBytes();
   }
 
   static WaitingEffect decodeEffect(byte[] record) {
-    Fields.Reader in = new Fields.Reader(record);
-    Origin origin = in.origin();
-    long emittedNanos = in.longNumber();
-    int failures = in.number();
-    long notBeforeNanos = in.longNumber();
-    boolean dead = in.octet() != 0;
-    String trouble = in.text();
-    Effect effect = new Effect(in.text(), in.text(), in.octets());
+    var in = new ByteReader<>(record, MALFORMED);
+    Origin origin = Origin.read(in);
+    long emittedNanos = in.getLong();
+    int failures = in.getInt();
+    long notBeforeNanos = in.getLong();
+    boolean dead = in.getByte() != 0;
+    String trouble = in.getText();
+    Effect effect = new Effect(in.getText(), in.getText(), in.getBytes());
     in.end();
     return new WaitingEffect(origin, emittedNanos, effect, failures, notBeforeNanos, dead, trouble);
   }
 
   private static Timer decodeTimer(byte[] record) {
-    Fields.Reader in = new Fields.Reader(record);
-    Origin origin = in.origin();
-    long dueNanos = in.longNumber();
-    Timer timer = new Timer(in.text(), origin, dueNanos, in.octets());
+    var in = new ByteReader<>(record, MALFORMED);
+    Origin origin = Origin.read(in);
+    long dueNanos = in.getLong();
+    Timer timer = new Timer(in.getText(), origin, dueNanos, in.getBytes());
     in.end();
     return timer;
   }
@@ -95,9 +103,9 @@ public final class FrozenOutbox {
      * @throws IllegalArgumentException if it is something else; so do the other methods
      */
     public Loader(byte[] first) {
-      Fields.Reader in = new Fields.Reader(first);
-      timersLeft = in.number();
-      effectsLeft = in.number();
+      var in = new ByteReader<>(first, MALFORMED);
+      timersLeft = in.getInt();
+      effectsLeft = in.getInt();
       in.end();
     }
 

@@ -2,6 +2,8 @@
 
 package io.quorate.core.outbox;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import java.util.Comparator;
 
 /**
@@ -45,5 +47,13 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
     }
     throw new IllegalArgumentException(
         "\"" + text + "\" names no effect: they look like 4711.0, see admin effects list");
+  }
+
+  ByteWriter writeTo(ByteWriter out) {
+    return out.putLong(index).putInt(ordinal);
+  }
+
+  static Origin read(ByteReader<IllegalArgumentException> in) {
+    return new Origin(in.getLong(), in.getInt());
   }
 }

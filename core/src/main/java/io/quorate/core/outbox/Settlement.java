@@ -2,6 +2,8 @@
 
 package io.quorate.core.outbox;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,15 +49,16 @@ public sealed interface Settlement {
 
   /** As it is logged: a number of the kind, the origin, and its own fields. */
   default byte[] encode() {
-    Fields.Writer out = new Fields.Writer().put(Numbers.of(this)).put(origin());
+    ByteWriter out = origin().writeTo(new ByteWriter().putByte(Numbers.of(this)));
     return switch (this) {
-      case Done done -> done.answer() == null ? out.toBytes() : out.put(done.answer()).toBytes();
+      case Done done ->
+          done.answer() == null ? out.toBytes() : out.putBytes(done.answer()).toBytes();
       case Failed failed ->
-          out.put(failed.attempt())
-              .put(failed.pauseNanos())
-              .put(shortened(failed.trouble()))
+          out.putInt(failed.attempt())
+              .putLong(failed.pauseNanos())
+              .putText(shortened(failed.trouble()))
               .toBytes();
-      case Died died -> out.put(died.attempt()).put(shortened(died.trouble())).toBytes();
+      case Died died -> out.putInt(died.attempt()).putText(shortened(died.trouble())).toBytes();
       case Again again -> out.toBytes();
       case Dropped dropped -> out.toBytes();
     };
@@ -67,15 +70,15 @@ public sealed interface Settlement {
    * @throws IllegalArgumentException if it is something else
    */
   static Settlement decode(byte[] payload) {
-    Fields.Reader in = new Fields.Reader(payload);
-    byte number = in.octet();
-    Origin origin = in.origin();
+    var in = new ByteReader<>(payload, FrozenOutbox.MALFORMED);
+    byte number = (byte) in.getByte();
+    Origin origin = Origin.read(in);
     Settlement settlement =
         switch (number) {
           case Numbers.DONE -> new Done(origin, null);
-          case Numbers.ANSWERED -> new Done(origin, in.octets());
-          case Numbers.FAILED -> new Failed(origin, in.number(), in.longNumber(), in.text());
-          case Numbers.DIED -> new Died(origin, in.number(), in.text());
+          case Numbers.ANSWERED -> new Done(origin, in.getBytes());
+          case Numbers.FAILED -> new Failed(origin, in.getInt(), in.getLong(), in.getText());
+          case Numbers.DIED -> new Died(origin, in.getInt(), in.getText());
           case Numbers.AGAIN -> new Again(origin);
           case Numbers.DROPPED -> new Dropped(origin);
           default -> throw new IllegalArgumentException("settlement " + number + " is unknown");

@@ -3,8 +3,8 @@
 package io.quorate.core.session;
 
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -49,12 +49,7 @@ public final class FrozenSessions {
 
   /** See {@link SessionTable#digest}. */
   public ChainHash digest() {
-    MessageDigest sha256;
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    MessageDigest sha256 = Checksums.sha256();
     sha256.update(header);
     for (int i = 0; i < rows.length; i++) {
       sha256.update(SessionCodec.encode(row(i), false));

@@ -4,6 +4,7 @@ package io.quorate.core.session;
 
 import io.quorate.api.SessionOptions;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import java.util.Arrays;
 
@@ -139,17 +140,12 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
 
   /** Encodes the result for a client that {@linkplain #wantsGroup wants the group id}. */
   public static byte[] encodeResult(long session, long ttlNanos, GroupIdentity group) {
-    byte[] result = Arrays.copyOf(encodeResult(session, ttlNanos), RESULT_BYTES + Long.BYTES);
-    Bytes.putLong(result, RESULT_BYTES, group.value());
-    return result;
+    return new ByteWriter().putLong(session).putLong(ttlNanos).putLong(group.value()).toBytes();
   }
 
   /** Result of an opening command: the session id, and the silence that it survives. */
   public static byte[] encodeResult(long session, long ttlNanos) {
-    byte[] result = new byte[RESULT_BYTES];
-    Bytes.putLong(result, 0, session);
-    Bytes.putLong(result, Long.BYTES, ttlNanos);
-    return result;
+    return new ByteWriter().putLong(session).putLong(ttlNanos).toBytes();
   }
 
   static int orderNumber(SessionOptions.Order order) {

@@ -2,6 +2,7 @@
 
 package io.quorate.core.session;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.session.Window.Kept;
 import java.util.Arrays;
@@ -50,31 +51,18 @@ final class SessionCodec {
         length += ENTRY_BYTES + resultOf(window, s, withTexts).length;
       }
     }
-    byte[] bytes = new byte[length];
-    Bytes.putLong(bytes, 0, session.id);
-    Bytes.putLong(bytes, 8, session.openedEpoch);
-    Bytes.putLong(bytes, 16, session.nonce.high());
-    Bytes.putLong(bytes, 24, session.nonce.low());
-    Bytes.putLong(bytes, 32, session.ttlNanos);
-    Bytes.putLong(bytes, 40, session.lastActiveNanos);
-    Bytes.putLong(bytes, 48, window.acknowledgedBelow());
-    Bytes.putLong(bytes, 56, window.highest());
-    Bytes.putInt(bytes, 64, OpenSession.orderNumber(session.order));
-    Bytes.putInt(bytes, 68, count);
-    int at = HEADER_BYTES;
+    ByteWriter out = new ByteWriter(length).putLong(session.id).putLong(session.openedEpoch);
+    out.putLong(session.nonce.high()).putLong(session.nonce.low());
+    out.putLong(session.ttlNanos).putLong(session.lastActiveNanos);
+    out.putLong(window.acknowledgedBelow()).putLong(window.highest());
+    out.putInt(OpenSession.orderNumber(session.order)).putInt(count);
     for (long s = window.acknowledgedBelow(); s <= window.highest(); s++) {
       if (window.kept(s) != Kept.NOTHING) {
-        byte[] result = resultOf(window, s, withTexts);
-        Bytes.putLong(bytes, at, s);
-        Bytes.putLong(bytes, at + 8, window.index(s));
-        Bytes.putLong(bytes, at + 16, window.epoch(s));
-        Bytes.putInt(bytes, at + 24, window.kept(s).number());
-        Bytes.putInt(bytes, at + 28, result.length);
-        System.arraycopy(result, 0, bytes, at + ENTRY_BYTES, result.length);
-        at += ENTRY_BYTES + result.length;
+        out.putLong(s).putLong(window.index(s)).putLong(window.epoch(s));
+        out.putInt(window.kept(s).number()).putBytes(resultOf(window, s, withTexts));
       }
     }
-    return bytes;
+    return out.toBytes();
   }
 
   /** Decodes a session; throws {@link IllegalArgumentException} on anything malformed. */

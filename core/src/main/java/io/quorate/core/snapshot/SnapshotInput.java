@@ -4,11 +4,12 @@ package io.quorate.core.snapshot;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.check.Check;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteReader.Errors;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class SnapshotInput {
     if ((int) crc.getValue() != Bytes.getInt(rest, length)) {
       throw new CorruptSnapshot("checksum of the snapshot header does not match");
     }
-    header = decode(rest, length);
+    header = decode(Arrays.copyOf(rest, length));
   }
 
   /** What the snapshot says of itself. */
@@ -108,40 +109,24 @@ public final class SnapshotInput {
     return bytes;
   }
 
-  private static SnapshotHeader decode(byte[] bytes, int length) throws CorruptSnapshot {
-    byte[] group = part(bytes, 52, length);
-    int nameAt = 52 + 4 + group.length;
-    byte[] name = part(bytes, nameAt, length);
-    int configurationAt = nameAt + 4 + name.length;
-    byte[] configuration = part(bytes, configurationAt, length);
-    if (configurationAt + 4 + configuration.length != length) {
-      throw new CorruptSnapshot("bytes follow the snapshot header");
-    }
+  private static SnapshotHeader decode(byte[] bytes) throws CorruptSnapshot {
+    var in = new ByteReader<>(bytes, Errors.of("the snapshot header", CorruptSnapshot::new));
+    int version = in.getInt();
+    long slot = in.getLong();
+    long epoch = in.getLong();
+    ChainHash hash = in.getHash();
+    long lastIndex = in.getLong();
+    long timeFloor = in.getLong();
+    String group = in.getText();
+    String name = in.getText();
+    byte[] configuration = in.getBytes();
+    in.end();
     try {
       return new SnapshotHeader(
-          GroupId.of(new String(group, StandardCharsets.UTF_8)),
-          new String(name, StandardCharsets.UTF_8),
-          Bytes.getInt(bytes, 0),
-          Bytes.getLong(bytes, 4),
-          Bytes.getLong(bytes, 12),
-          ChainHash.read(bytes, 20),
-          Bytes.getLong(bytes, 36),
-          Bytes.getLong(bytes, 44),
-          configuration);
+          GroupId.of(group), name, version, slot, epoch, hash, lastIndex, timeFloor, configuration);
     } catch (IllegalArgumentException e) {
       throw new CorruptSnapshot("snapshot header: " + e.getMessage());
     }
-  }
-
-  private static byte[] part(byte[] bytes, int at, int end) throws CorruptSnapshot {
-    if (at + 4 > end) {
-      throw new CorruptSnapshot("the snapshot header is cut off");
-    }
-    int length = Bytes.getInt(bytes, at);
-    if (length < 0 || length > end - at - 4) {
-      throw new CorruptSnapshot("the snapshot header is cut off");
-    }
-    return Arrays.copyOfRange(bytes, at + 4, at + 4 + length);
   }
 
   /** One section; checks each block before it gives any of it. */

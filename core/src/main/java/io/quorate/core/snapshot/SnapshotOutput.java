@@ -3,6 +3,7 @@
 package io.quorate.core.snapshot;
 
 import io.quorate.core.check.Check;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -83,9 +84,7 @@ public final class SnapshotOutput {
   public OutputStream section(SnapshotSection section) throws IOException {
     Check.that(open == null, "section %s begins within another", section.number());
     Check.that(section.number() == sections + 1, "section %s is not next", section.number());
-    byte[] number = new byte[4];
-    Bytes.putInt(number, 0, section.number());
-    out.write(number);
+    out.write(new ByteWriter().putInt(section.number()).toBytes());
     sections++;
     Section begun = new Section();
     open = begun;
@@ -96,40 +95,18 @@ public final class SnapshotOutput {
   public void finish() throws IOException {
     Check.that(open == null, "section %s is still open", sections);
     Check.that(sections == format + 1, "the snapshot has %s sections", sections);
-    byte[] end = new byte[4];
-    Bytes.putInt(end, 0, SnapshotSection.END);
-    out.write(end);
+    out.write(new ByteWriter().putInt(SnapshotSection.END).toBytes());
     out.flush();
   }
 
   static byte[] encode(SnapshotHeader header, int format) {
-    byte[] group = header.group().value().getBytes(StandardCharsets.UTF_8);
-    byte[] name = header.stateMachine().getBytes(StandardCharsets.UTF_8);
-    byte[] configuration = header.configuration();
-    int length = 52 + 3 * 4 + group.length + name.length + configuration.length;
-    byte[] bytes = new byte[16 + length + 4];
-    System.arraycopy(MAGIC, 0, bytes, 0, MAGIC.length);
-    Bytes.putInt(bytes, 8, format);
-    Bytes.putInt(bytes, 12, length);
-    Bytes.putInt(bytes, 16, header.version());
-    Bytes.putLong(bytes, 20, header.slot());
-    Bytes.putLong(bytes, 28, header.epoch());
-    header.hash().write(bytes, 36);
-    Bytes.putLong(bytes, 52, header.lastIndex());
-    Bytes.putLong(bytes, 60, header.timeFloorNanos());
-    int at = putBytes(bytes, 68, group);
-    at = putBytes(bytes, at, name);
-    at = putBytes(bytes, at, configuration);
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, at);
-    Bytes.putInt(bytes, at, (int) crc.getValue());
-    return bytes;
-  }
-
-  private static int putBytes(byte[] bytes, int at, byte[] part) {
-    Bytes.putInt(bytes, at, part.length);
-    System.arraycopy(part, 0, bytes, at + 4, part.length);
-    return at + 4 + part.length;
+    ByteWriter fields = new ByteWriter().putInt(header.version());
+    fields.putLong(header.slot()).putLong(header.epoch()).putHash(header.hash());
+    fields.putLong(header.lastIndex()).putLong(header.timeFloorNanos());
+    fields.putText(header.group().value()).putText(header.stateMachine());
+    fields.putBytes(header.configuration());
+    ByteWriter out = new ByteWriter().putRaw(MAGIC).putInt(format);
+    return out.putBytes(fields.toBytes()).putCrc32c().toBytes();
   }
 
   /** One section; gathers blocks. */
@@ -175,10 +152,7 @@ public final class SnapshotOutput {
       if (filled > 0) {
         writeBlock();
       }
-      byte[] end = new byte[16];
-      Bytes.putInt(end, 4, (int) crc.getValue());
-      Bytes.putLong(end, 8, total);
-      out.write(end);
+      out.write(new ByteWriter().putInt(0).putInt((int) crc.getValue()).putLong(total).toBytes());
       closed = true;
       open = null;
     }

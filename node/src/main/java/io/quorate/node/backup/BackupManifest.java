@@ -4,6 +4,7 @@ package io.quorate.node.backup;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -11,7 +12,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.zip.CRC32C;
 
 /**
  * What a backup says of itself: text, a fact a line, with a checksum in the last one and an empty
@@ -89,7 +89,7 @@ public record BackupManifest(
     facts()
         .forEach((name, value) ->
             text.append(name).append('=').append(value.replaceAll("\\R", " ")).append('\n'));
-    String checksum = checksum(text.toString());
+    String checksum = Checksums.crc32cHex(text.toString());
     text.append(CHECKSUM).append(checksum).append("\n\n");
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
@@ -129,7 +129,8 @@ public record BackupManifest(
     }
     int end = text.lastIndexOf(CHECKSUM);
     if (end < 0
-        || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n\n")) {
+        || !text.substring(end)
+            .equals(CHECKSUM + Checksums.crc32cHex(text.substring(0, end)) + "\n\n")) {
       throw new DamagedBackup(backup, "the checksum of its description does not match");
     }
     Map<String, String> facts = new LinkedHashMap<>();
@@ -178,12 +179,6 @@ public record BackupManifest(
       throw new IllegalArgumentException("it does not say " + name);
     }
     return value;
-  }
-
-  private static String checksum(String text) {
-    CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().toHexDigits((int) crc.getValue());
   }
 
   @Override

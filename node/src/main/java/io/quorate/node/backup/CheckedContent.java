@@ -2,11 +2,11 @@
 
 package io.quorate.node.backup;
 
+import io.quorate.core.log.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Bytes of which length and sum are known: their end is reached only if all of them are right. For
@@ -23,7 +23,7 @@ public final class CheckedContent extends InputStream {
   private final long sizeBytes;
   private final byte[] sha256;
   private final BackupProgress progress;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = Checksums.sha256();
   private long done;
   private boolean proved;
 
@@ -39,14 +39,6 @@ public final class CheckedContent extends InputStream {
     this.sizeBytes = sizeBytes;
     this.sha256 = sha256.clone();
     this.progress = progress;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   @Override

@@ -4,11 +4,9 @@ package io.quorate.disk;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
+import io.quorate.core.log.Checksums;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +25,7 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
     String lines =
         "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n".formatted(FORMAT, group, node, incarnation)
             + (backend == null ? "" : "backend=" + backend + "\n");
-    return lines + "checksum=" + checksum(lines) + "\n";
+    return lines + "checksum=" + Checksums.crc32cHex(lines) + "\n";
   }
 
   /**
@@ -49,7 +47,7 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
           "it has format " + format + ", this release reads format " + FORMAT);
     }
     int end = text.indexOf("checksum=");
-    if (end < 0 || !checksum(text.substring(0, end)).equals(fields.get("checksum"))) {
+    if (end < 0 || !Checksums.crc32cHex(text.substring(0, end)).equals(fields.get("checksum"))) {
       throw new IllegalArgumentException("it is damaged: its checksum does not match");
     }
     return new Identity(
@@ -72,11 +70,5 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
       throw new IllegalArgumentException("it has no line \"" + name + "=\"");
     }
     return value;
-  }
-
-  private static String checksum(String text) {
-    CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().toHexDigits((int) crc.getValue());
   }
 }

@@ -2,11 +2,13 @@
 
 package io.quorate.disk;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.LogBase;
-import java.util.zip.CRC32C;
+import java.util.Arrays;
 
 /** The few records beside the entries, each followed by its own CRC32C, in whatever files. */
 final class LogFormat {
@@ -18,11 +20,7 @@ final class LogFormat {
   }
 
   static byte[] encode(LogBase base) {
-    byte[] record = new byte[32];
-    Bytes.putLong(record, 0, base.slot());
-    Bytes.putLong(record, 8, base.epoch());
-    base.hash().write(record, 16);
-    return sealed(record);
+    return encode(base.slot(), base.epoch(), base.hash());
   }
 
   static LogBase decodeBase(byte[] sealed) throws CorruptEntry {
@@ -32,11 +30,11 @@ final class LogFormat {
   }
 
   static byte[] encode(Head head) {
-    byte[] record = new byte[32];
-    Bytes.putLong(record, 0, head.group);
-    Bytes.putLong(record, 8, head.slot);
-    head.hash.write(record, 16);
-    return sealed(record);
+    return encode(head.group, head.slot, head.hash);
+  }
+
+  private static byte[] encode(long first, long second, ChainHash hash) {
+    return new ByteWriter(36).putLong(first).putLong(second).putHash(hash).putCrc32c().toBytes();
   }
 
   static Head decodeHead(byte[] sealed) throws CorruptEntry {
@@ -46,21 +44,15 @@ final class LogFormat {
 
   /** Appends the checksum. */
   static byte[] sealed(byte[] record) {
-    byte[] sealed = new byte[record.length + 4];
-    System.arraycopy(record, 0, sealed, 0, record.length);
-    Bytes.putInt(sealed, record.length, crc(record, record.length));
-    return sealed;
+    return new ByteWriter(record.length + 4).putRaw(record).putCrc32c().toBytes();
   }
 
   /** Checks the checksum and takes it off. */
   static byte[] opened(byte[] sealed, String name) throws CorruptEntry {
-    int length = sealed.length - 4;
-    if (length < 0 || Bytes.getInt(sealed, length) != crc(sealed, length)) {
+    if (!Checksums.endsWithCrc32c(sealed)) {
       throw new CorruptEntry("checksum of the record \"" + name + "\" does not match");
     }
-    byte[] record = new byte[length];
-    System.arraycopy(sealed, 0, record, 0, length);
-    return record;
+    return Arrays.copyOf(sealed, sealed.length - 4);
   }
 
   private static byte[] opened(byte[] sealed, String name, int length) throws CorruptEntry {
@@ -70,11 +62,5 @@ final class LogFormat {
           "record \"" + name + "\" has " + record.length + " bytes, not " + length);
     }
     return record;
-  }
-
-  private static int crc(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
 /**
@@ -139,14 +137,6 @@ final class SnapshotFile {
   /** How many blocks a stream of this length has. */
   static long blocksOf(long sizeBytes) {
     return (sizeBytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   private static long blockAt(long number, long sizeBytes) {

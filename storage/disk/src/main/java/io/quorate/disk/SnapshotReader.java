@@ -2,6 +2,7 @@
 
 package io.quorate.disk;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +22,7 @@ final class SnapshotReader extends InputStream {
   private final SnapshotRef snapshot;
   private final Runnable onEnd;
   private final Consumer<IOException> onDamage;
-  private final MessageDigest digest = SnapshotFile.sha256();
+  private final MessageDigest digest = Checksums.sha256();
   private byte[] block = new byte[0];
   private int at;
   private long nextBlock;

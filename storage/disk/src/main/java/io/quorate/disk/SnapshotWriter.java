@@ -2,6 +2,7 @@
 
 package io.quorate.disk;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
@@ -27,7 +28,7 @@ final class SnapshotWriter extends OutputStream {
 
   private final Path path;
   private final RandomAccessFile file;
-  private final MessageDigest digest = SnapshotFile.sha256();
+  private final MessageDigest digest = Checksums.sha256();
   private final DiskSpace space;
   private final byte[] block = new byte[SnapshotFile.BLOCK_BYTES];
   private int filled;

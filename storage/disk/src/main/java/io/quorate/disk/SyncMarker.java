@@ -4,13 +4,13 @@ package io.quorate.disk;
 
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.Memory;
 import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,7 +179,7 @@ final class SyncMarker implements AutoCloseable {
       System.arraycopy(hard, 0, into, HARD_STATE_AT, hardBytes);
     }
     int end = HARD_STATE_AT + hardBytes;
-    Bytes.putInt(into, end, crc(into, 0, end));
+    Bytes.putInt(into, end, Checksums.crc32c(into, 0, end));
     Bytes.putLong(into, end + 4, claim.committed);
     Bytes.putInt(into, end + 12, committedCrc(serial, claim.committed));
     return end + 4 + COMMITTED_BYTES;
@@ -202,7 +202,7 @@ final class SyncMarker implements AutoCloseable {
     byte[] both = new byte[2 * Long.BYTES];
     Bytes.putLong(both, 0, serial);
     Bytes.putLong(both, Long.BYTES, committed);
-    return crc(both, 0, both.length);
+    return Checksums.crc32c(both, 0, both.length);
   }
 
   private static long committed(byte[] bytes, int at, long serial) {
@@ -220,7 +220,7 @@ final class SyncMarker implements AutoCloseable {
     }
     int hardBytes = Math.max(0, length);
     if (Bytes.getInt(bytes, at + HARD_STATE_AT + hardBytes)
-        != crc(bytes, at, HARD_STATE_AT + hardBytes)) {
+        != Checksums.crc32c(bytes, at, HARD_STATE_AT + hardBytes)) {
       return null;
     }
     byte @Nullable [] hard = null;
@@ -240,11 +240,5 @@ final class SyncMarker implements AutoCloseable {
             length != TOO_LONG,
             committed(bytes, at + HARD_STATE_AT + hardBytes + 4, serial));
     return new Found(claim, serial);
-  }
-
-  private static int crc(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
@@ -33,7 +34,7 @@ final class DiskSnapshotStoreTest {
   }
 
   private static SnapshotRef ref(String id, long slot, byte[] content) {
-    byte[] sha256 = SnapshotFile.sha256().digest(content);
+    byte[] sha256 = Checksums.sha256().digest(content);
     return new SnapshotRef(
         id, slot, 3, new ChainHash(1, slot), slot, 77, new byte[] {4}, content.length, sha256);
   }

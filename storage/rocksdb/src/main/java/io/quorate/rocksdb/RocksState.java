@@ -3,6 +3,7 @@
 package io.quorate.rocksdb;
 
 import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.DataDirectory;
 import java.io.IOError;
@@ -12,7 +13,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +59,7 @@ public final class RocksState implements AutoCloseable {
   private final StateFolder folder;
   private final long cacheBytes;
   private final long largeBytes;
-  private final MessageDigest sha256 = sha256();
+  private final MessageDigest sha256 = Checksums.sha256();
   private StateTable table;
 
   /** Over all changes, so that it costs the same whatever the size of the state. */
@@ -231,14 +231,6 @@ public final class RocksState implements AutoCloseable {
   public void close() {
     table.close();
     folder.close();
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   /** The state at one moment. */

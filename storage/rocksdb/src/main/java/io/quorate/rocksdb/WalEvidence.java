@@ -3,13 +3,13 @@
 package io.quorate.rocksdb;
 
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * What RocksDB's write-ahead logs themselves tell about what must be in them.
@@ -123,9 +123,7 @@ final class WalEvidence {
     if (recyclable && Bytes.getInt(block, at + HEADER_BYTES) != (int) logNumber) {
       return false;
     }
-    CRC32C crc = new CRC32C();
-    crc.update(block, at + 6, header - 6 + length);
-    int value = (int) crc.getValue();
+    int value = Checksums.crc32c(block, at + 6, header - 6 + length);
     return Bytes.getInt(block, at) == (value >>> 15 | value << 17) + CRC_MASK;
   }
 }

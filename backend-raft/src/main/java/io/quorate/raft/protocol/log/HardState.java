@@ -4,10 +4,11 @@ package io.quorate.raft.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.Memory;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,19 +49,12 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
 
   /** The bytes of this record. */
   public byte[] encode() {
-    NodeId vote = votedFor;
-    byte[] name = vote == null ? new byte[0] : vote.value().getBytes(StandardCharsets.UTF_8);
-    int end = NAME_AT + name.length + (memory.isWhole() ? 0 : 1);
-    byte[] bytes = new byte[end + Integer.BYTES];
-    bytes[0] = memory.isWhole() ? WHOLE : FORGETFUL;
-    Bytes.putLong(bytes, 1, term);
-    bytes[NAME_AT - 1] = (byte) name.length;
-    System.arraycopy(name, 0, bytes, NAME_AT, name.length);
+    ByteWriter out = new ByteWriter().putByte(memory.isWhole() ? WHOLE : FORGETFUL);
+    out.putLong(term).putName(votedFor == null ? "" : votedFor.value());
     if (!memory.isWhole()) {
-      bytes[end - 1] = memory == Memory.END_LOST ? END_LOST : PROMISES_LOST;
+      out.putByte(memory == Memory.END_LOST ? END_LOST : PROMISES_LOST);
     }
-    Bytes.putInt(bytes, end, crc(bytes));
-    return bytes;
+    return out.putCrc32c().toBytes();
   }
 
   /** Reads what {@link #encode} wrote; a record that is not whole halts the replica. */
@@ -71,8 +65,7 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
     int length = bytes[NAME_AT - 1];
     int end = NAME_AT + length + (bytes[0] == WHOLE ? 0 : 1);
     Check.that(
-        bytes.length == end + Integer.BYTES
-            && Bytes.getInt(bytes, bytes.length - Integer.BYTES) == crc(bytes),
+        bytes.length == end + Integer.BYTES && Checksums.endsWithCrc32c(bytes),
         "term and vote are damaged: " + STOPPED);
     NodeId vote =
         length == 0 ? null : NodeId.of(new String(bytes, NAME_AT, length, StandardCharsets.UTF_8));
@@ -81,11 +74,5 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
             ? Memory.WHOLE
             : bytes[end - 1] == END_LOST ? Memory.END_LOST : Memory.PROMISES_LOST;
     return new HardState(Bytes.getLong(bytes, 1), vote, memory);
-  }
-
-  private static int crc(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bytes.length - Integer.BYTES);
-    return (int) crc.getValue();
   }
 }

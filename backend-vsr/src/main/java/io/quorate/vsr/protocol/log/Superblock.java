@@ -4,16 +4,17 @@ package io.quorate.vsr.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.log.Bytes;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogShape;
 import io.quorate.vsr.message.VsrMessage;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +58,7 @@ public record Superblock(
   private static final int DISK_LOST = 8;
   private static final int INCARNATIONS = 16;
   private static final int MEMBERS = 32;
-  private static final int INCARNATION_BYTES = 20;
   private static final int TARGET_AT = 26;
-  private static final int RUNS_AT = TARGET_AT + 44;
-  private static final int RUN_BYTES = 16;
 
   /** What a replica has before its first write. */
   public static final Superblock NONE = new Superblock(0, 0, false, null);
@@ -86,75 +84,36 @@ public record Superblock(
 
   /** The bytes of this record. */
   public byte[] encode() {
-    LogShape aim = target;
-    int known = aim == null ? TARGET_AT : RUNS_AT + RUN_BYTES * aim.runs().size();
-    byte[] group = members == null ? new byte[0] : members.encode();
-    int told = known + sizeOf(incarnations);
-    int size = told + (members == null ? 0 : Integer.BYTES + group.length);
-    byte[] bytes = new byte[size + Integer.BYTES];
-    bytes[0] = FORMAT;
-    bytes[1] =
-        (byte)
-            ((muted ? MUTED : 0)
-                | (diskLost ? DISK_LOST : 0)
-                | (incarnations.isEmpty() ? 0 : INCARNATIONS)
-                | (members == null ? 0 : MEMBERS));
-    Bytes.putLong(bytes, 2, VsrMessage.CONFIGURATION);
-    Bytes.putLong(bytes, 10, view);
-    Bytes.putLong(bytes, 18, lastNormalView);
-    if (aim != null) {
-      encode(aim, bytes);
+    int flags =
+        (muted ? MUTED : 0)
+            | (target == null ? 0 : TARGET)
+            | (target == null || target.hash() == null ? 0 : HASH)
+            | (diskLost ? DISK_LOST : 0)
+            | (incarnations.isEmpty() ? 0 : INCARNATIONS)
+            | (members == null ? 0 : MEMBERS);
+    ByteWriter out = new ByteWriter().putByte(FORMAT).putByte(flags);
+    out.putLong(VsrMessage.CONFIGURATION).putLong(view).putLong(lastNormalView);
+    if (target != null) {
+      writeTarget(target, out);
     }
-    encode(incarnations, bytes, known);
-    if (members != null) {
-      Bytes.putInt(bytes, told, group.length);
-      System.arraycopy(group, 0, bytes, told + Integer.BYTES, group.length);
-    }
-    Bytes.putInt(bytes, size, crc(bytes));
-    return bytes;
-  }
-
-  private static int sizeOf(List<Incarnation> incarnations) {
-    int size = incarnations.isEmpty() ? 0 : Integer.BYTES;
-    for (Incarnation each : incarnations) {
-      size += INCARNATION_BYTES + each.node().value().length();
-    }
-    return size;
-  }
-
-  private static void encode(List<Incarnation> incarnations, byte[] bytes, int begin) {
-    if (incarnations.isEmpty()) {
-      return;
-    }
-    Bytes.putInt(bytes, begin, incarnations.size());
-    int at = begin + Integer.BYTES;
-    for (Incarnation each : incarnations) {
-      String name = each.node().value(); // letters of ASCII, by its own rule
-      Bytes.putLong(bytes, at, each.number());
-      Bytes.putLong(bytes, at + 8, each.nonce());
-      Bytes.putInt(bytes, at + 16, name.length());
-      at += INCARNATION_BYTES;
-      for (int i = 0; i < name.length(); i++) {
-        bytes[at++] = (byte) name.charAt(i);
+    if (!incarnations.isEmpty()) {
+      out.putInt(incarnations.size());
+      for (Incarnation each : incarnations) {
+        out.putLong(each.number()).putLong(each.nonce()).putText(each.node().value());
       }
     }
+    if (members != null) {
+      out.putBytes(members.encode());
+    }
+    return out.putCrc32c().toBytes();
   }
 
-  private static void encode(LogShape aim, byte[] bytes) {
-    ChainHash hash = aim.hash();
-    bytes[1] |= (byte) (hash == null ? TARGET : TARGET | HASH);
-    Bytes.putLong(bytes, TARGET_AT, aim.base());
-    Bytes.putLong(bytes, TARGET_AT + 8, aim.baseView());
-    Bytes.putLong(bytes, TARGET_AT + 16, aim.op());
-    if (hash != null) {
-      hash.write(bytes, TARGET_AT + 24);
-    }
-    Bytes.putInt(bytes, TARGET_AT + 40, aim.runs().size());
-    int at = RUNS_AT;
-    for (LogShape.Run run : aim.runs()) {
-      Bytes.putLong(bytes, at, run.firstOp());
-      Bytes.putLong(bytes, at + 8, run.view());
-      at += RUN_BYTES;
+  private static void writeTarget(LogShape target, ByteWriter out) {
+    ChainHash hash = target.hash();
+    out.putLong(target.base()).putLong(target.baseView()).putLong(target.op());
+    out.putHash(hash == null ? ChainHash.ROOT : hash).putInt(target.runs().size());
+    for (LogShape.Run run : target.runs()) {
+      out.putLong(run.firstOp()).putLong(run.view());
     }
   }
 
@@ -163,78 +122,51 @@ public record Superblock(
     Check.that(
         bytes.length >= TARGET_AT + Integer.BYTES && bytes[0] == FORMAT,
         "the superblock is of an unknown format: " + STOPPED);
+    Check.that(Checksums.endsWithCrc32c(bytes), "the superblock is damaged: " + STOPPED);
+    var in =
+        new ByteReader<>(bytes, ByteReader.Errors.of("the superblock", InvariantViolation::new));
+    in.skip(1);
+    int flags = in.getByte();
+    long configuration = in.getLong();
     Check.that(
-        Bytes.getInt(bytes, bytes.length - Integer.BYTES) == crc(bytes),
-        "the superblock is damaged: " + STOPPED);
-    Check.that(
-        Bytes.getLong(bytes, 2) == VsrMessage.CONFIGURATION,
+        configuration == VsrMessage.CONFIGURATION,
         "the superblock is of configuration epoch %s, this release knows %s",
-        Bytes.getLong(bytes, 2),
+        configuration,
         VsrMessage.CONFIGURATION);
-    LogShape aim = (bytes[1] & TARGET) == 0 ? null : target(bytes);
-    int known = aim == null ? TARGET_AT : RUNS_AT + RUN_BYTES * aim.runs().size();
-    List<Incarnation> incarnations =
-        (bytes[1] & INCARNATIONS) == 0 ? List.of() : incarnations(bytes, known);
-    int told = known + sizeOf(incarnations);
-    boolean changed = (bytes[1] & MEMBERS) != 0;
-    int group = changed ? Integer.BYTES + Bytes.getInt(bytes, told) : 0;
-    Check.that(
-        bytes.length == told + group + Integer.BYTES,
-        "the superblock is of %s bytes",
-        bytes.length);
-    return new Superblock(
-        Bytes.getLong(bytes, 10),
-        Bytes.getLong(bytes, 18),
-        (bytes[1] & MUTED) != 0,
-        aim,
-        (bytes[1] & DISK_LOST) != 0,
-        incarnations,
-        changed
-            ? GroupView.decode(Arrays.copyOfRange(bytes, told + Integer.BYTES, told + group))
-            : null);
+    Superblock decoded =
+        new Superblock(
+            in.getLong(),
+            in.getLong(),
+            (flags & MUTED) != 0,
+            (flags & TARGET) == 0 ? null : readTarget(in, (flags & HASH) != 0),
+            (flags & DISK_LOST) != 0,
+            (flags & INCARNATIONS) == 0 ? List.of() : readIncarnations(in),
+            (flags & MEMBERS) == 0 ? null : GroupView.decode(in.getBytes()));
+    Check.that(in.remaining() == Integer.BYTES, "the superblock is of %s bytes", bytes.length);
+    return decoded;
   }
 
-  private static LogShape target(byte[] bytes) {
-    int count = Bytes.getInt(bytes, TARGET_AT + 40);
-    Check.that(
-        count >= 0 && bytes.length - Integer.BYTES - RUNS_AT >= (long) RUN_BYTES * count,
-        "the superblock has %s runs in %s bytes",
-        count,
-        bytes.length);
-    List<LogShape.Run> runs = new ArrayList<>(count);
+  private static LogShape readTarget(ByteReader<InvariantViolation> in, boolean hasHash) {
+    long base = in.getLong();
+    long baseView = in.getLong();
+    long op = in.getLong();
+    ChainHash hash = in.getHash();
+    List<LogShape.Run> runs = new ArrayList<>();
+    int count = in.getInt();
+    Check.that(count >= 0, "the superblock has %s runs", count);
     for (int i = 0; i < count; i++) {
-      int at = RUNS_AT + RUN_BYTES * i;
-      runs.add(new LogShape.Run(Bytes.getLong(bytes, at), Bytes.getLong(bytes, at + 8)));
+      runs.add(new LogShape.Run(in.getLong(), in.getLong()));
     }
-    return new LogShape(
-        Bytes.getLong(bytes, TARGET_AT),
-        Bytes.getLong(bytes, TARGET_AT + 8),
-        runs,
-        Bytes.getLong(bytes, TARGET_AT + 16),
-        (bytes[1] & HASH) == 0 ? null : ChainHash.read(bytes, TARGET_AT + 24));
+    return new LogShape(base, baseView, runs, op, hasHash ? hash : null);
   }
 
-  private static List<Incarnation> incarnations(byte[] bytes, int begin) {
-    int count = Bytes.getInt(bytes, begin);
+  private static List<Incarnation> readIncarnations(ByteReader<InvariantViolation> in) {
     List<Incarnation> found = new ArrayList<>();
-    int at = begin + Integer.BYTES;
-    for (int i = 0; i < count; i++) {
-      int length = Bytes.getInt(bytes, at + 16);
-      StringBuilder name = new StringBuilder(length);
-      for (int k = 0; k < length; k++) {
-        name.append((char) bytes[at + INCARNATION_BYTES + k]);
-      }
-      found.add(
-          new Incarnation(
-              NodeId.of(name.toString()), Bytes.getLong(bytes, at), Bytes.getLong(bytes, at + 8)));
-      at += INCARNATION_BYTES + length;
+    for (int left = in.getInt(); left > 0; left--) {
+      long number = in.getLong();
+      long nonce = in.getLong();
+      found.add(new Incarnation(NodeId.of(in.getText()), number, nonce));
     }
     return found;
-  }
-
-  private static int crc(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bytes.length - Integer.BYTES);
-    return (int) crc.getValue();
   }
 }

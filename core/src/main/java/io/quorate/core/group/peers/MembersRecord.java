@@ -9,6 +9,7 @@ import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
+import io.quorate.core.log.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,7 +136,7 @@ record MembersRecord(
     if (identity.isKnown()) {
       line(text, ID, identity.toString());
     }
-    line(text, "checksum", checksum(text.toString()));
+    line(text, "checksum", Checksums.crc32cHex(text.toString()));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -159,7 +159,7 @@ record MembersRecord(
       }
     }
     int end = text.lastIndexOf("checksum=");
-    if (end < 0 || !checksum(text.substring(0, end)).equals(fields.get("checksum"))) {
+    if (end < 0 || !Checksums.crc32cHex(text.substring(0, end)).equals(fields.get("checksum"))) {
       throw new IllegalArgumentException("it is damaged: its checksum does not match");
     }
     String format = fields.get("format");
@@ -219,11 +219,5 @@ record MembersRecord(
 
   private static long id(String text) {
     return HexFormat.fromHexDigitsToLong(text);
-  }
-
-  private static String checksum(String text) {
-    CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return HEX.toHexDigits((int) crc.getValue());
   }
 }

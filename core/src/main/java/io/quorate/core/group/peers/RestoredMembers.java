@@ -8,11 +8,11 @@ import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.SmallFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -55,13 +55,9 @@ public final class RestoredMembers {
   }
 
   private static long derive(String purpose, long restore, byte[] backup) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(restore).flip());
-      sha256.update(backup);
-      return ByteBuffer.wrap(sha256.digest(purpose.getBytes(StandardCharsets.UTF_8))).getLong();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    MessageDigest sha256 = Checksums.sha256();
+    sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(restore).flip());
+    sha256.update(backup);
+    return ByteBuffer.wrap(sha256.digest(purpose.getBytes(StandardCharsets.UTF_8))).getLong();
   }
 }

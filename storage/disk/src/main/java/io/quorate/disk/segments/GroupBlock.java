@@ -3,6 +3,7 @@
 package io.quorate.disk.segments;
 
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.LogRecord;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,7 +212,7 @@ final class GroupBlock {
       System.arraycopy(value, 0, block, at + 8, value.length);
       at += 8 + value.length;
     }
-    Bytes.putInt(block, at, crc(block, at));
+    Bytes.putInt(block, at, Checksums.crc32c(block, 0, at));
     return block;
   }
 
@@ -237,7 +237,7 @@ final class GroupBlock {
     }
     byte[] bytes = window.bytes(position, length);
     int end = length - CRC_BYTES;
-    if (Bytes.getInt(bytes, end) != crc(bytes, end)) {
+    if (Bytes.getInt(bytes, end) != Checksums.crc32c(bytes, 0, end)) {
       return null;
     }
     if (Bytes.getInt(bytes, 8) != FORMAT) {
@@ -274,11 +274,5 @@ final class GroupBlock {
   /** Where the next group begins. */
   long end() {
     return (long) offset + groupBytes;
-  }
-
-  private static int crc(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -3,13 +3,13 @@
 package io.quorate.s3.endpoint;
 
 import com.sun.net.httpserver.Headers;
+import io.quorate.core.log.Checksums;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -259,12 +259,7 @@ final class Bodies {
   }
 
   private static Sum digest(String algorithm, boolean hex) {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance(algorithm);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + algorithm, e);
-    }
+    MessageDigest digest = Checksums.digest(algorithm);
     return new Sum() {
       @Override
       public void update(byte[] bytes, int offset, int length) {

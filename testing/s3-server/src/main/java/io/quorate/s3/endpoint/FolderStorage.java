@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.s3.folder.KeyPaths;
 import io.quorate.s3.folder.ObjectFiles;
 import java.io.FileInputStream;
@@ -22,8 +23,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -337,14 +336,9 @@ final class FolderStorage implements Storage {
   }
 
   private Path about(String key, StoredObject object) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
-      return about.resolve(
-          HexFormat.of().formatHex(hash, 0, 16) + "-" + object.modified().toEpochMilli());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    byte[] hash = Checksums.sha256().digest(key.getBytes(StandardCharsets.UTF_8));
+    return about.resolve(
+        HexFormat.of().formatHex(hash, 0, 16) + "-" + object.modified().toEpochMilli());
   }
 
   @Override

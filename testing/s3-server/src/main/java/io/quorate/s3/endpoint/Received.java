@@ -2,12 +2,11 @@
 
 package io.quorate.s3.endpoint;
 
+import io.quorate.core.log.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,24 +22,16 @@ record Received(Content content, String etag, List<Long> parts) {
 
   /** Takes in all that a stream has. */
   static Received from(InputStream in, Storage storage) throws IOException, S3Error {
-    DigestInputStream digested = new DigestInputStream(in, newMd5());
+    DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
     Content content = storage.receive(digested);
     return new Received(content, quoted(digested.getMessageDigest().digest()), List.of());
   }
 
   /** The ETag of all that a stream has. */
   static String etag(InputStream in) throws IOException {
-    DigestInputStream digested = new DigestInputStream(in, newMd5());
+    DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
     long unused = digested.transferTo(OutputStream.nullOutputStream());
     return quoted(digested.getMessageDigest().digest());
-  }
-
-  static MessageDigest newMd5() {
-    try {
-      return MessageDigest.getInstance("MD5");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has MD5", e);
-    }
   }
 
   static String quoted(byte[] md5) {

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import io.quorate.core.log.Checksums;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ final class Uploads {
       }
       requireOpen(upload);
       List<Content> contents = new ArrayList<>();
-      MessageDigest md5 = Received.newMd5();
+      MessageDigest md5 = Checksums.digest("MD5");
       for (Part part : chosen(upload, items.subList(1, items.size()))) {
         contents.add(part.body.content());
         md5.update(part.body.md5Bytes());

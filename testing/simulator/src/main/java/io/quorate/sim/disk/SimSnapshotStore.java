@@ -2,6 +2,7 @@
 
 package io.quorate.sim.disk;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -13,8 +14,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -65,7 +64,7 @@ public final class SimSnapshotStore implements SnapshotStore {
             draft.timeFloorNanos(),
             draft.configuration(),
             bytes.length,
-            sha256(bytes));
+            Checksums.sha256().digest(bytes));
     disk.addSnapshot(new StoredSnapshot(complete, bytes));
     crash.call("saved " + draft.id());
     return complete;
@@ -128,7 +127,8 @@ public final class SimSnapshotStore implements SnapshotStore {
       return now.length;
     }
     disk.receive(null, new byte[0]);
-    if (now.length > snapshot.sizeBytes() || !Arrays.equals(sha256(now), snapshot.sha256())) {
+    if (now.length > snapshot.sizeBytes()
+        || !Arrays.equals(Checksums.sha256().digest(now), snapshot.sha256())) {
       return 0;
     }
     disk.addSnapshot(new StoredSnapshot(snapshot, now));
@@ -163,13 +163,5 @@ public final class SimSnapshotStore implements SnapshotStore {
       }
     }
     return null;
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

@@ -3,6 +3,7 @@
 package io.quorate.sim.memory;
 
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
@@ -19,7 +20,6 @@ import io.quorate.core.port.LogStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,7 +143,7 @@ public final class MemoryLogStore implements LogStore {
   public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
     synchronized (disk) {
       byte[] hardState = disk.hardState;
-      if (hardState != null && sum(hardState) != disk.hardStateSum) {
+      if (hardState != null && Checksums.crc32c(hardState) != disk.hardStateSum) {
         throw new StorageFault("checksum of the hard state does not match");
       }
       EpochRuns epochs = new EpochRuns(disk.base);
@@ -209,7 +209,7 @@ public final class MemoryLogStore implements LogStore {
     byte[] hardState = write.hardState();
     if (hardState != null) {
       disk.hardState = hardState.clone();
-      disk.hardStateSum = sum(hardState);
+      disk.hardStateSum = Checksums.crc32c(hardState);
     }
     for (Entry entry : write.repair()) {
       if (!disk.frames.containsKey(entry.slot())
@@ -282,10 +282,4 @@ public final class MemoryLogStore implements LogStore {
 
   @Override
   public void close() {}
-
-  private static long sum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return crc.getValue();
-  }
 }

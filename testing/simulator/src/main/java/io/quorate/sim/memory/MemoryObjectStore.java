@@ -2,14 +2,12 @@
 
 package io.quorate.sim.memory;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectCounters;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -119,22 +117,13 @@ public final class MemoryObjectStore implements ObjectStore {
 
   private static String etag(ObjectRequest request) {
     return switch (request) {
-      case ObjectRequest.Create create -> etag(create.bytes());
-      case ObjectRequest.Replace replace -> etag(replace.bytes());
-      case ObjectRequest.Put put -> etag(put.bytes());
+      case ObjectRequest.Create create -> Checksums.etag(create.bytes());
+      case ObjectRequest.Replace replace -> Checksums.etag(replace.bytes());
+      case ObjectRequest.Put put -> Checksums.etag(put.bytes());
       case ObjectRequest.Get get -> "";
       case ObjectRequest.Delete delete -> "";
       case ObjectRequest.List list -> "";
     };
-  }
-
-  private static String etag(byte[] bytes) {
-    try {
-      byte[] md5 = MessageDigest.getInstance("MD5").digest(bytes);
-      return '"' + HexFormat.of().formatHex(md5) + '"';
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has MD5", e);
-    }
   }
 
   @Override

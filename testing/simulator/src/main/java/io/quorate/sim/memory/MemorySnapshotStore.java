@@ -2,6 +2,7 @@
 
 package io.quorate.sim.memory;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
@@ -9,8 +10,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -90,7 +89,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
             draft.timeFloorNanos(),
             draft.configuration(),
             bytes.length,
-            sha256(bytes));
+            Checksums.sha256().digest(bytes));
     synchronized (disk) {
       disk.complete.put(complete, bytes);
     }
@@ -160,14 +159,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
   public void close() {}
 
   private static boolean isSound(SnapshotRef snapshot, byte[] bytes) {
-    return bytes.length == snapshot.sizeBytes() && Arrays.equals(sha256(bytes), snapshot.sha256());
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return bytes.length == snapshot.sizeBytes()
+        && Arrays.equals(Checksums.sha256().digest(bytes), snapshot.sha256());
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.sim.objectstore;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -11,8 +12,6 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -283,12 +282,7 @@ public final class SimBucket {
 
   /** The ETag of these bytes: MD5, quoted, as of a plain single-part upload. */
   public static String etag(byte[] bytes) {
-    try {
-      byte[] hash = MessageDigest.getInstance("MD5").digest(bytes);
-      return '"' + HexFormat.of().formatHex(hash) + '"';
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has MD5", e);
-    }
+    return Checksums.etag(bytes);
   }
 
   private void count(Execution done, boolean late) {

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.workload;
 
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 
 /**
@@ -13,11 +14,7 @@ import io.quorate.core.log.Bytes;
  */
 record KvAnswer(boolean ok, long value, long index) {
   byte[] encode() {
-    byte[] bytes = new byte[17];
-    bytes[0] = (byte) (ok ? 1 : 0);
-    Bytes.putLong(bytes, 1, value);
-    Bytes.putLong(bytes, 9, index);
-    return bytes;
+    return new ByteWriter(17).putByte(ok ? 1 : 0).putLong(value).putLong(index).toBytes();
   }
 
   static KvAnswer decode(byte[] bytes) {

@@ -6,13 +6,14 @@ import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import io.quorate.sim.workload.Errand.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -175,9 +176,7 @@ public final class SimKv implements StateMachine {
   }
 
   private static byte[] append(byte[] bytes, long value) {
-    byte[] longer = Arrays.copyOf(bytes, bytes.length + Long.BYTES);
-    Bytes.putLong(longer, bytes.length, value);
-    return longer;
+    return new ByteWriter().putRaw(bytes).putLong(value).toBytes();
   }
 
   private void run(KvCommand command, ApplyContext context) {
@@ -202,9 +201,7 @@ public final class SimKv implements StateMachine {
   }
 
   static byte[] queryOf(int key) {
-    byte[] query = new byte[4];
-    Bytes.putInt(query, 0, key);
-    return query;
+    return new ByteWriter().putInt(key).toBytes();
   }
 
   /** Last command that changed the state. */
@@ -224,49 +221,32 @@ public final class SimKv implements StateMachine {
   }
 
   private byte[] encode() {
-    byte[] state = new byte[24 + values.size() * 12 + applied.size() * 8];
-    Bytes.putLong(state, 0, lastIndex);
-    Bytes.putLong(state, 8, digest);
-    Bytes.putInt(state, 16, values.size());
-    Bytes.putInt(state, 20, applied.size());
-    int at = 24;
-    for (var entry : values.entrySet()) {
-      Bytes.putInt(state, at, entry.getKey());
-      Bytes.putLong(state, at + 4, entry.getValue());
-      at += 12;
-    }
-    for (long id : applied) {
-      Bytes.putLong(state, at, id);
-      at += 8;
-    }
-    return state;
+    ByteWriter out = new ByteWriter().putLong(lastIndex).putLong(digest);
+    out.putInt(values.size()).putInt(applied.size());
+    values.forEach((key, value) -> out.putInt(key).putLong(value));
+    applied.forEach(out::putLong);
+    return out.toBytes();
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
-    byte[] state = in.readAllBytes();
-    lastIndex = Bytes.getLong(state, 0);
-    digest = Bytes.getLong(state, 8);
+    var state =
+        new ByteReader<>(in.readAllBytes(), ByteReader.Errors.of("the state", IOException::new));
+    lastIndex = state.getLong();
+    digest = state.getLong();
+    int valueCount = state.getInt();
+    int appliedCount = state.getInt();
     values = new TreeMap<>();
     applied = new TreeSet<>();
-    int at = 24;
-    for (int i = Bytes.getInt(state, 16); i > 0; i--) {
-      values.put(Bytes.getInt(state, at), Bytes.getLong(state, at + 4));
-      at += 12;
+    for (int i = 0; i < valueCount; i++) {
+      values.put(state.getInt(), state.getLong());
     }
-    for (int i = Bytes.getInt(state, 20); i > 0; i--) {
-      applied.add(Bytes.getLong(state, at));
-      at += 8;
+    for (int i = 0; i < appliedCount; i++) {
+      applied.add(state.getLong());
     }
     stateVersion = version;
-    salt = 0;
-    if (version > 1) {
-      salt = Bytes.getLong(state, at);
-      at += Long.BYTES;
-    }
-    if (at != state.length) {
-      throw new IOException("state of " + state.length + " bytes ends at " + at);
-    }
+    salt = version > 1 ? state.getLong() : 0;
+    state.end();
     watcher.onRestored(node, lastIndex, digest);
   }
 

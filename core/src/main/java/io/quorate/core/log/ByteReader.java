@@ -1,0 +1,136 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.log;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/**
+ * Reads the fields that a {@link ByteWriter} wrote, in the same order. Every length is checked
+ * before memory is allocated for it.
+ *
+ * @param <E> the exception for malformed input
+ */
+public final class ByteReader<E extends Exception> {
+  /**
+   * How a format reports malformed input.
+   *
+   * @param truncated the message if the input ends inside a field
+   * @param trailing the message for a number of bytes after the last field
+   */
+  public record Errors<X extends Exception>(
+      Function<String, X> exception, String truncated, IntFunction<String> trailing) {
+    /** Returns the usual messages for a subject such as "the snapshot header". */
+    public static <X extends Exception> Errors<X> of(
+        String subject, Function<String, X> exception) {
+      return new Errors<>(exception, subject + " is cut off", count -> "bytes follow " + subject);
+    }
+  }
+
+  private final byte[] bytes;
+  private final Errors<E> errors;
+  private int position;
+
+  /** Starts at the beginning of the array, which is not copied. */
+  public ByteReader(byte[] bytes, Errors<E> errors) {
+    this.bytes = bytes;
+    this.errors = errors;
+  }
+
+  /** Reads an unsigned byte. */
+  public int getByte() throws E {
+    return bytes[skip(1)] & 0xff;
+  }
+
+  /** Reads four bytes. */
+  public int getInt() throws E {
+    return Bytes.getInt(bytes, skip(Integer.BYTES));
+  }
+
+  /** Reads eight bytes. */
+  public long getLong() throws E {
+    return Bytes.getLong(bytes, skip(Long.BYTES));
+  }
+
+  /** Reads 16 bytes. */
+  public UUID getUuid() throws E {
+    return new UUID(getLong(), getLong());
+  }
+
+  /** Reads 16 bytes. */
+  public ChainHash getHash() throws E {
+    return new ChainHash(getLong(), getLong());
+  }
+
+  /** Reads an array of known length. */
+  public byte[] getRaw(int length) throws E {
+    int from = skip(length);
+    return Arrays.copyOfRange(bytes, from, position);
+  }
+
+  /** Reads an array with a four-byte length. */
+  public byte[] getBytes() throws E {
+    return getRaw(getInt());
+  }
+
+  /** Reads a text with a four-byte length. */
+  public String getText() throws E {
+    return text(getInt());
+  }
+
+  /** Reads a text with a two-byte, big-endian length. */
+  public String getShortText() throws E {
+    return text(getByte() << 8 | getByte());
+  }
+
+  /** Reads a text with a one-byte length. */
+  public String getName() throws E {
+    return text(getByte());
+  }
+
+  private String text(int length) throws E {
+    return new String(bytes, skip(length), length, StandardCharsets.UTF_8);
+  }
+
+  /** Reads a four-byte number that must be 0 or 1. */
+  public boolean getFlag() throws E {
+    int flag = getInt();
+    if (flag != 0 && flag != 1) {
+      throw errors.exception.apply("it says " + flag + " where there should be 0 or 1");
+    }
+    return flag == 1;
+  }
+
+  /** Reads the number of items that follow, and checks that the input can hold them. */
+  public int getCount(int bytesEach) throws E {
+    int count = getInt();
+    if (count < 0 || (long) count * bytesEach > remaining()) {
+      throw errors.exception.apply("it claims " + count + " items, more than it has bytes for");
+    }
+    return count;
+  }
+
+  /** Skips bytes, and returns the offset of the first one. */
+  public int skip(int length) throws E {
+    if (length < 0 || length > remaining()) {
+      throw errors.exception.apply(errors.truncated);
+    }
+    position += length;
+    return position - length;
+  }
+
+  /** Returns the number of unread bytes. */
+  public int remaining() {
+    return bytes.length - position;
+  }
+
+  /** Checks that the whole input was read. */
+  public void end() throws E {
+    if (remaining() > 0) {
+      throw errors.exception.apply(errors.trailing.apply(remaining()));
+    }
+  }
+}

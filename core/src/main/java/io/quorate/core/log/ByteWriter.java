@@ -1,0 +1,110 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.log;
+
+import io.quorate.core.check.Check;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.UUID;
+
+/** Appends fields to a growing array. Numbers are little-endian. See {@link ByteReader}. */
+public final class ByteWriter {
+  private byte[] bytes;
+  private int length;
+
+  /** Creates a writer for a small record. */
+  public ByteWriter() {
+    this(64);
+  }
+
+  /** Creates a writer that takes {@code capacity} bytes before it must grow. */
+  public ByteWriter(int capacity) {
+    bytes = new byte[capacity];
+  }
+
+  /** Appends the lowest eight bits. */
+  public ByteWriter putByte(int value) {
+    int at = reserve(1);
+    bytes[at] = (byte) value;
+    return this;
+  }
+
+  /** Appends four bytes. */
+  public ByteWriter putInt(int value) {
+    int at = reserve(Integer.BYTES);
+    Bytes.putInt(bytes, at, value);
+    return this;
+  }
+
+  /** Appends eight bytes. */
+  public ByteWriter putLong(long value) {
+    int at = reserve(Long.BYTES);
+    Bytes.putLong(bytes, at, value);
+    return this;
+  }
+
+  /** Appends 16 bytes, the more significant half first. */
+  public ByteWriter putUuid(UUID value) {
+    return putLong(value.getMostSignificantBits()).putLong(value.getLeastSignificantBits());
+  }
+
+  /** Appends 16 bytes. */
+  public ByteWriter putHash(ChainHash value) {
+    return putLong(value.high()).putLong(value.low());
+  }
+
+  /** Appends an array without its length. */
+  public ByteWriter putRaw(byte[] value) {
+    int at = reserve(value.length);
+    System.arraycopy(value, 0, bytes, at, value.length);
+    return this;
+  }
+
+  /** Appends a four-byte length and the array. */
+  public ByteWriter putBytes(byte[] value) {
+    return putInt(value.length).putRaw(value);
+  }
+
+  /** Appends a four-byte length and the text in UTF-8. */
+  public ByteWriter putText(String text) {
+    return putBytes(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Appends a two-byte length, which is big-endian, and the text in UTF-8. */
+  public ByteWriter putShortText(String text) {
+    byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+    Check.that(encoded.length < 1 << 16, "a text of %s bytes is too long", encoded.length);
+    return putByte(encoded.length >>> 8).putByte(encoded.length).putRaw(encoded);
+  }
+
+  /** Appends a one-byte length and the name of a node in UTF-8. */
+  public ByteWriter putName(String name) {
+    byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
+    return putByte(encoded.length).putRaw(encoded);
+  }
+
+  /** Appends the CRC32C of everything written so far. */
+  public ByteWriter putCrc32c() {
+    return putInt(Checksums.crc32c(bytes, 0, length));
+  }
+
+  /** Returns the number of bytes written. */
+  public int length() {
+    return length;
+  }
+
+  /** Returns the bytes written. A full buffer needs no copy, because another write replaces it. */
+  public byte[] toBytes() {
+    return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+  }
+
+  /** Returns the offset of a new field. May replace {@link #bytes}, so read that afterwards. */
+  private int reserve(int count) {
+    int at = length;
+    length += count;
+    if (length > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(length, 2 * bytes.length));
+    }
+    return at;
+  }
+}
