@@ -2,6 +2,7 @@
 
 package io.quorate.paxos;
 
+import io.quorate.core.check.SettingChecks;
 import java.time.Duration;
 
 /**
@@ -13,9 +14,11 @@ import java.time.Duration;
  */
 public record PaxosConfig(
     Timing timing, int acceptQuorum, Leases leases, Pipeline pipeline, Snapshots snapshots) {
+  private static final SettingChecks CHECK = new SettingChecks("quorate.paxos");
+
   /** Refuses a quorum that cannot be. */
   public PaxosConfig {
-    atLeast(acceptQuorum, 0, "accept-quorum");
+    CHECK.atLeast(acceptQuorum, 0, "accept-quorum");
   }
 
   /**
@@ -38,29 +41,11 @@ public record PaxosConfig(
       Duration diskStallTimeout) {
     /** Refuses what could never work. */
     public Timing {
-      positive(heartbeatInterval, "heartbeat-interval");
-      positive(electionTimeoutMin, "election-timeout");
-      positive(diskStallTimeout, "disk-stall-timeout");
-      require(
-          electionTimeoutMax.compareTo(electionTimeoutMin) > 0,
-          "election-timeout",
-          "must be a range, so that two proposers do not meet again and again; was "
-              + electionTimeoutMin.toMillis()
-              + " ms .. "
-              + electionTimeoutMax.toMillis()
-              + " ms");
-      require(
-          patienceMax.compareTo(electionTimeoutMax) >= 0,
-          "patience-max",
-          "must be at least the upper election-timeout, "
-              + electionTimeoutMax.toMillis()
-              + " ms; was "
-              + patienceMax.toMillis()
-              + " ms");
-      require(
-          heartbeatInterval.multipliedBy(3).compareTo(electionTimeoutMin) <= 0,
-          "heartbeat-interval",
-          "must be at most a third of the lower election-timeout");
+      CHECK.positive(heartbeatInterval, "heartbeat-interval");
+      CHECK.positive(electionTimeoutMin, "election-timeout");
+      CHECK.positive(diskStallTimeout, "disk-stall-timeout");
+      CHECK.electionTimeout(
+          electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "proposers");
     }
 
     /** What the timeout may grow to if nothing is said about it: 3 s, or what it is. */
@@ -89,10 +74,7 @@ public record PaxosConfig(
   public record Leases(boolean reads, double clockDriftMax) {
     /** Refuses a drift that leaves no lease. */
     public Leases {
-      require(
-          clockDriftMax >= 0 && clockDriftMax <= 0.5,
-          "clock-drift-max-permille",
-          "must be between 0 and 500, was " + Math.round(clockDriftMax * 1000));
+      CHECK.clockDrift(clockDriftMax);
     }
 
     /** Off, with a drift of 1 %. */
@@ -121,17 +103,11 @@ public record PaxosConfig(
 
     /** Refuses bounds that would stop all progress. */
     public Pipeline {
-      atLeast(acceptBytesMax, 1, "accept-size-max");
-      require(
-          aheadBytesMax >= 0 && aheadBytesMax <= AHEAD_MOST,
-          "ahead-bytes-max",
-          "must be between 0 and " + AHEAD_MOST + ", was " + aheadBytesMax);
-      require(
-          batchesInFlightMax >= 1 && batchesInFlightMax <= 65536,
-          "batches-in-flight-max",
-          "must be between 1 and 65536, was " + batchesInFlightMax);
-      atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
-      atLeast(logWindowBytes, 1, "log-window");
+      CHECK.atLeast(acceptBytesMax, 1, "accept-size-max");
+      CHECK.between(aheadBytesMax, 0, AHEAD_MOST, "ahead-bytes-max");
+      CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
+      CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
+      CHECK.atLeast(logWindowBytes, 1, "log-window");
     }
 
     /** 1 MiB a message, 24 KiB ahead, 32 entries, 16 MiB, 4 MiB. */
@@ -148,7 +124,7 @@ public record PaxosConfig(
   public record Snapshots(int chunkBytes) {
     /** Refuses a bound that makes no sense. */
     public Snapshots {
-      atLeast(chunkBytes, 1, "snapshot-chunk");
+      CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
     }
 
     /** 1 MiB. */
@@ -192,19 +168,5 @@ public record PaxosConfig(
     return leases.reads
         ? (long) (timing.electionTimeoutMin.toNanos() * (1 - leases.clockDriftMax))
         : 0;
-  }
-
-  private static void positive(Duration value, String key) {
-    require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
-  }
-
-  private static void atLeast(long value, long min, String key) {
-    require(value >= min, key, "must be at least " + min + ", was " + value);
-  }
-
-  private static void require(boolean holds, String key, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("quorate.paxos." + key + " " + what);
-    }
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.raft;
 
+import io.quorate.core.check.SettingChecks;
 import io.quorate.core.quorum.Quiescence;
 import java.time.Duration;
 
@@ -11,6 +12,7 @@ import java.time.Duration;
  */
 public record RaftConfig(
     Timing timing, Safeguards safeguards, Pipeline pipeline, Snapshots snapshots) {
+  private static final SettingChecks CHECK = new SettingChecks("quorate.raft");
 
   /**
    * When what is due.
@@ -36,33 +38,12 @@ public record RaftConfig(
       Duration rest) {
     /** Refuses what could never work. */
     public Timing {
-      positive(heartbeatInterval, "heartbeat-interval");
-      positive(electionTimeoutMin, "election-timeout");
-      positive(diskStallTimeout, "disk-stall-timeout");
-      require(
-          electionTimeoutMax.compareTo(electionTimeoutMin) > 0,
-          "election-timeout",
-          "must be a range, so that two candidates do not meet again and again; was "
-              + electionTimeoutMin.toMillis()
-              + " ms .. "
-              + electionTimeoutMax.toMillis()
-              + " ms");
-      require(
-          patienceMax.compareTo(electionTimeoutMax) >= 0,
-          "patience-max",
-          "must be at least the upper election-timeout, "
-              + electionTimeoutMax.toMillis()
-              + " ms; was "
-              + patienceMax.toMillis()
-              + " ms");
-      require(
-          heartbeatInterval.multipliedBy(3).compareTo(electionTimeoutMin) <= 0,
-          "heartbeat-interval",
-          "must be at most a third of the lower election-timeout");
-      require(
-          !rest.isNegative() && rest.compareTo(Quiescence.LONGEST) <= 0,
-          "rest",
-          "must be between 0 and " + Quiescence.LONGEST.toSeconds() + " s, was " + rest);
+      CHECK.positive(heartbeatInterval, "heartbeat-interval");
+      CHECK.positive(electionTimeoutMin, "election-timeout");
+      CHECK.positive(diskStallTimeout, "disk-stall-timeout");
+      CHECK.electionTimeout(
+          electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "candidates");
+      CHECK.upTo(rest, Quiescence.LONGEST, "rest");
     }
 
     /** Of a group that never rests. */
@@ -135,10 +116,7 @@ public record RaftConfig(
       boolean preVote, boolean checkQuorum, boolean leaseReads, double clockDriftMax) {
     /** Refuses a drift that leaves no lease. */
     public Safeguards {
-      require(
-          clockDriftMax >= 0 && clockDriftMax <= 0.5,
-          "clock-drift-max-permille",
-          "must be between 0 and 500, was " + Math.round(clockDriftMax * 1000));
+      CHECK.clockDrift(clockDriftMax);
     }
 
     /** Pre-vote and check-quorum on, leases off with a drift of 1 %. */
@@ -168,18 +146,12 @@ public record RaftConfig(
       long logWindowBytes) {
     /** Refuses bounds that would stop all progress. */
     public Pipeline {
-      atLeast(appendBytesMax, 1, "append-size-max");
-      require(
-          appendsInFlightMax >= 1 && appendsInFlightMax <= 1024,
-          "appends-in-flight-max",
-          "must be between 1 and 1024, was " + appendsInFlightMax);
-      atLeast(appendBytesInFlightMax, 1, "append-bytes-in-flight-max");
-      require(
-          batchesInFlightMax >= 1 && batchesInFlightMax <= 65536,
-          "batches-in-flight-max",
-          "must be between 1 and 65536, was " + batchesInFlightMax);
-      atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
-      atLeast(logWindowBytes, 1, "log-window");
+      CHECK.atLeast(appendBytesMax, 1, "append-size-max");
+      CHECK.between(appendsInFlightMax, 1, 1024, "appends-in-flight-max");
+      CHECK.atLeast(appendBytesInFlightMax, 1, "append-bytes-in-flight-max");
+      CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
+      CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
+      CHECK.atLeast(logWindowBytes, 1, "log-window");
     }
 
     /** 1 MiB a message, 64 messages and 16 MiB a follower, 32 batches, 16 MiB, 4 MiB. */
@@ -198,9 +170,9 @@ public record RaftConfig(
   public record Snapshots(int chunkBytes, long retainBytes, long retainSlots) {
     /** Refuses bounds that make no sense. */
     public Snapshots {
-      atLeast(chunkBytes, 1, "snapshot-chunk");
-      atLeast(retainBytes, 0, "retain-bytes");
-      atLeast(retainSlots, 0, "retain-slots");
+      CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
+      CHECK.atLeast(retainBytes, 0, "retain-bytes");
+      CHECK.atLeast(retainSlots, 0, "retain-slots");
     }
 
     /** 1 MiB, 64 MiB, 1024 slots. */
@@ -241,19 +213,5 @@ public record RaftConfig(
    */
   public long leaseNanos() {
     return (long) (timing.electionTimeoutMin.toNanos() * (1 - safeguards.clockDriftMax));
-  }
-
-  private static void positive(Duration value, String key) {
-    require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
-  }
-
-  private static void atLeast(long value, long min, String key) {
-    require(value >= min, key, "must be at least " + min + ", was " + value);
-  }
-
-  private static void require(boolean holds, String key, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("quorate.raft." + key + " " + what);
-    }
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.s3;
 
+import io.quorate.core.check.SettingChecks;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
@@ -20,6 +21,8 @@ public record S3Config(
     Requests requests,
     Snapshots snapshots,
     Members members) {
+  private static final SettingChecks CHECK = new SettingChecks("quorate.s3");
+
   private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*)?");
 
   /** With members that register at the usual pace. */
@@ -35,7 +38,7 @@ public record S3Config(
 
   /** Refuses a prefix that is no plain path. */
   public S3Config {
-    require(
+    CHECK.require(
         PREFIX.matcher(prefix).matches() && prefix.length() <= 200,
         "prefix",
         "must be at most 200 letters, digits, '.', '-', '_', and '/' between these, was \""
@@ -62,13 +65,13 @@ public record S3Config(
       Duration rootPollInterval) {
     /** Refuses what could never work. */
     public Timing {
-      positive(heartbeatInterval, "heartbeat-interval");
-      positive(failureTimeout, "failure-timeout");
-      positive(rankStagger, "rank-stagger");
+      CHECK.positive(heartbeatInterval, "heartbeat-interval");
+      CHECK.positive(failureTimeout, "failure-timeout");
+      CHECK.positive(rankStagger, "rank-stagger");
       notNegative(tailQuiet, "tail-quiet");
-      positive(stepDownAfter, "step-down-after");
-      positive(rootPollInterval, "root-poll-interval");
-      require(
+      CHECK.positive(stepDownAfter, "step-down-after");
+      CHECK.positive(rootPollInterval, "root-poll-interval");
+      CHECK.require(
           heartbeatInterval.multipliedBy(3).compareTo(failureTimeout) <= 0,
           "heartbeat-interval",
           "must be at most a third of failure-timeout");
@@ -109,20 +112,17 @@ public record S3Config(
       int putBurst) {
     /** Refuses bounds that would stop all progress. */
     public Append {
-      require(
-          putsInFlightMax >= 1 && putsInFlightMax <= 16,
-          "puts-in-flight",
-          "must be between 1 and 16, was " + putsInFlightMax);
-      atLeast(putBytesInFlightMax, 1, "put-bytes-in-flight-max");
-      atLeast(batchBytesMax, 1, "batch-size-max");
-      atLeast(batchCommandsMax, 1, "batch-commands-max");
+      CHECK.between(putsInFlightMax, 1, 16, "puts-in-flight");
+      CHECK.atLeast(putBytesInFlightMax, 1, "put-bytes-in-flight-max");
+      CHECK.atLeast(batchBytesMax, 1, "batch-size-max");
+      CHECK.atLeast(batchCommandsMax, 1, "batch-commands-max");
       notNegative(linger, "linger");
-      require(
+      CHECK.require(
           lingerMax.compareTo(linger) >= 0 && lingerMax.compareTo(Duration.ofSeconds(2)) <= 0,
           "linger-max",
           "must be between linger and 2 s, was " + lingerMax.toMillis() + " ms");
-      atLeast(putsPerSecondMax, 0, "max-puts-per-second");
-      atLeast(putBurst, 1, "put-burst");
+      CHECK.atLeast(putsPerSecondMax, 0, "max-puts-per-second");
+      CHECK.atLeast(putBurst, 1, "put-burst");
     }
 
     /** 4 slots, 16 MiB, 4 MiB or 10 000 commands, 20 ms up to 2 s, 20 a second, 40 at once. */
@@ -155,11 +155,11 @@ public record S3Config(
     /** Refuses a drift that leaves no lease. */
     public Reads {
       notNegative(lease, "lease");
-      require(
+      CHECK.require(
           lease.compareTo(Duration.ofMinutes(1)) <= 0,
           "lease",
           "must be at most 1 m, since a take-over waits for as long");
-      require(
+      CHECK.require(
           clockDriftMax >= 0 && clockDriftMax <= 0.5,
           "clock-drift-max",
           "must be between 0 and 0.5, was " + clockDriftMax);
@@ -197,16 +197,13 @@ public record S3Config(
       Duration tailPollMax) {
     /** Refuses bounds that would stop all progress. */
     public Requests {
-      positive(attemptTimeoutMin, "attempt-timeout");
+      CHECK.positive(attemptTimeoutMin, "attempt-timeout");
       notBelow(attemptTimeoutMax, attemptTimeoutMin, "attempt-timeout-max", "attempt-timeout");
-      positive(backoffMin, "backoff-min");
+      CHECK.positive(backoffMin, "backoff-min");
       notBelow(backoffMax, backoffMin, "backoff-max", "backoff-min");
-      require(
-          getsInFlightMax >= 1 && getsInFlightMax <= 64,
-          "gets-in-flight",
-          "must be between 1 and 64, was " + getsInFlightMax);
-      atLeast(getBytesInFlightMax, 1, "get-bytes-in-flight-max");
-      positive(tailPollMin, "tail-poll-min");
+      CHECK.between(getsInFlightMax, 1, 64, "gets-in-flight");
+      CHECK.atLeast(getBytesInFlightMax, 1, "get-bytes-in-flight-max");
+      CHECK.positive(tailPollMin, "tail-poll-min");
       notBelow(tailPollMax, tailPollMin, "tail-poll-max", "tail-poll-min");
     }
 
@@ -237,10 +234,10 @@ public record S3Config(
       long everySlots, int partBytes, long retainSlots, Duration sweepInterval) {
     /** Refuses bounds that make no sense. */
     public Snapshots {
-      atLeast(everySlots, 1, "snapshot-every-slots");
-      atLeast(partBytes, 1, "snapshot-part");
-      atLeast(retainSlots, 0, "retain-slots");
-      positive(sweepInterval, "sweep-interval");
+      CHECK.atLeast(everySlots, 1, "snapshot-every-slots");
+      CHECK.atLeast(partBytes, 1, "snapshot-part");
+      CHECK.atLeast(retainSlots, 0, "retain-slots");
+      CHECK.positive(sweepInterval, "sweep-interval");
     }
 
     /** 2000 slots, 8 MiB, 200 slots, 1 h. */
@@ -259,8 +256,8 @@ public record S3Config(
   public record Members(Duration interval, Duration forgetAfter) {
     /** Refuses a pace that would be none. */
     public Members {
-      positive(interval, "members-interval");
-      positive(forgetAfter, "forget-after");
+      CHECK.positive(interval, "members-interval");
+      CHECK.positive(forgetAfter, "forget-after");
     }
 
     /** 5 min each. */
@@ -320,25 +317,12 @@ public record S3Config(
     return (long) Math.ceil(leaseMillis * 1e6 * (1 + reads.clockDriftMax));
   }
 
-  private static void positive(Duration value, String key) {
-    require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
-  }
-
   private static void notNegative(Duration value, String key) {
-    require(!value.isNegative(), key, "must not be negative, was " + value);
+    CHECK.require(!value.isNegative(), key, "must not be negative, was " + value);
   }
 
   private static void notBelow(Duration value, Duration other, String key, String otherKey) {
-    require(value.compareTo(other) >= 0, key, "must be at least " + otherKey + ", was " + value);
-  }
-
-  private static void atLeast(long value, long min, String key) {
-    require(value >= min, key, "must be at least " + min + ", was " + value);
-  }
-
-  private static void require(boolean holds, String key, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("quorate.s3." + key + " " + what);
-    }
+    CHECK.require(
+        value.compareTo(other) >= 0, key, "must be at least " + otherKey + ", was " + value);
   }
 }

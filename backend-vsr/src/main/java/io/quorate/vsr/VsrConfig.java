@@ -2,6 +2,7 @@
 
 package io.quorate.vsr;
 
+import io.quorate.core.check.SettingChecks;
 import io.quorate.core.quorum.Quiescence;
 import java.time.Duration;
 
@@ -11,6 +12,7 @@ import java.time.Duration;
  */
 public record VsrConfig(
     Timing timing, Safeguards safeguards, Pipeline pipeline, Snapshots snapshots) {
+  private static final SettingChecks CHECK = new SettingChecks("quorate.vsr");
 
   /**
    * When what is due.
@@ -33,25 +35,15 @@ public record VsrConfig(
       Duration rest) {
     /** Refuses what could never work. */
     public Timing {
-      positive(heartbeatInterval, "heartbeat-interval");
-      positive(viewChangeTimeout, "view-change-timeout");
-      positive(diskStallTimeout, "disk-stall-timeout");
-      require(
-          patienceMax.compareTo(viewChangeTimeout) >= 0,
-          "patience-max",
-          "must be at least the view-change-timeout, "
-              + viewChangeTimeout.toMillis()
-              + " ms; was "
-              + patienceMax.toMillis()
-              + " ms");
-      require(
+      CHECK.positive(heartbeatInterval, "heartbeat-interval");
+      CHECK.positive(viewChangeTimeout, "view-change-timeout");
+      CHECK.positive(diskStallTimeout, "disk-stall-timeout");
+      CHECK.adaptiveLimit(patienceMax, viewChangeTimeout, "view-change-timeout");
+      CHECK.require(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
           "must be at most a sixth of the view-change-timeout");
-      require(
-          !rest.isNegative() && rest.compareTo(Quiescence.LONGEST) <= 0,
-          "rest",
-          "must be between 0 and " + Quiescence.LONGEST.toSeconds() + " s, was " + rest);
+      CHECK.upTo(rest, Quiescence.LONGEST, "rest");
     }
 
     /** Of a group that never rests. */
@@ -104,13 +96,10 @@ public record VsrConfig(
       int viewChangeQuorum) {
     /** Refuses a drift that leaves no lease. */
     public Safeguards {
-      require(
-          clockDriftMax >= 0 && clockDriftMax <= 0.5,
-          "clock-drift-max-permille",
-          "must be between 0 and 500, was " + Math.round(clockDriftMax * 1000));
-      positive(clockToleranceMax, "clock-tolerance");
-      atLeast(replicationQuorum, 0, "replication-quorum");
-      atLeast(viewChangeQuorum, 0, "view-change-quorum");
+      CHECK.clockDrift(clockDriftMax);
+      CHECK.positive(clockToleranceMax, "clock-tolerance");
+      CHECK.atLeast(replicationQuorum, 0, "replication-quorum");
+      CHECK.atLeast(viewChangeQuorum, 0, "view-change-quorum");
     }
 
     /** Leases off with a drift of 1 %, clocks within 500 ms, majorities. */
@@ -138,14 +127,11 @@ public record VsrConfig(
       long logWindowBytes) {
     /** Refuses bounds that would stop all progress. */
     public Pipeline {
-      atLeast(prepareBytesMax, 1, "prepare-size-max");
-      atLeast(aheadBytesMax, 0, "ahead-bytes-max");
-      require(
-          batchesInFlightMax >= 1 && batchesInFlightMax <= 65536,
-          "batches-in-flight-max",
-          "must be between 1 and 65536, was " + batchesInFlightMax);
-      atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
-      atLeast(logWindowBytes, 1, "log-window");
+      CHECK.atLeast(prepareBytesMax, 1, "prepare-size-max");
+      CHECK.atLeast(aheadBytesMax, 0, "ahead-bytes-max");
+      CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
+      CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
+      CHECK.atLeast(logWindowBytes, 1, "log-window");
     }
 
     /** 1 MiB an answer, 16 MiB ahead, 32 ops, 16 MiB, 4 MiB. */
@@ -163,8 +149,8 @@ public record VsrConfig(
   public record Snapshots(int chunkBytes, long retainSlots) {
     /** Refuses bounds that make no sense. */
     public Snapshots {
-      atLeast(chunkBytes, 1, "snapshot-chunk");
-      atLeast(retainSlots, 0, "retain-slots");
+      CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
+      CHECK.atLeast(retainSlots, 0, "retain-slots");
     }
 
     /** 1 MiB, 1024 slots. */
@@ -215,19 +201,5 @@ public record VsrConfig(
    */
   public long leaseNanos() {
     return (long) (patienceMinNanos() * (1 - safeguards.clockDriftMax));
-  }
-
-  private static void positive(Duration value, String key) {
-    require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
-  }
-
-  private static void atLeast(long value, long min, String key) {
-    require(value >= min, key, "must be at least " + min + ", was " + value);
-  }
-
-  private static void require(boolean holds, String key, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("quorate.vsr." + key + " " + what);
-    }
   }
 }

@@ -2,10 +2,14 @@
 
 package io.quorate.paxos.guice;
 
+import static io.quorate.node.plugin.BackendSettings.bytes;
+import static io.quorate.node.plugin.BackendSettings.clockDrift;
+import static io.quorate.node.plugin.BackendSettings.duration;
+import static io.quorate.node.plugin.BackendSettings.leaseTiming;
+
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
 import io.quorate.node.config.ConfigSection;
-import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.paxos.PaxosConfig;
@@ -38,8 +42,6 @@ import java.time.Duration;
  * @hidden
  */
 public final class PaxosPlugin implements BackendPlugin {
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofHours(1);
 
   @Override
   public String name() {
@@ -56,34 +58,24 @@ public final class PaxosPlugin implements BackendPlugin {
     // Read in full before anything is refused, so that all wrong values are told at once.
     Timing byDefault = Timing.defaults();
     boolean leases = section.clusterWide().flag("lease-reads", Leases.defaults().reads());
-    // A lease rests on the timeouts of all acceptors and on one bound for their clocks. Without
-    // leases each may have its own, so that they can be changed one replica after the other.
-    ConfigSection shared = leases ? section.clusterWide() : section;
+    ConfigSection shared = leaseTiming(section, leases);
     DurationRange timeout =
         shared.range(
             "election-timeout",
             new DurationRange(byDefault.electionTimeoutMin(), byDefault.electionTimeoutMax())
                 .toString());
-    Duration patience =
-        section.duration("patience-max", Timing.patienceMax(timeout.max()), SHORTEST, LONGEST);
-    Duration heartbeat =
-        section.duration("heartbeat-interval", byDefault.heartbeatInterval(), SHORTEST, LONGEST);
-    Duration stall =
-        section.duration("disk-stall-timeout", byDefault.diskStallTimeout(), SHORTEST, LONGEST);
+    Duration patience = duration(section, "patience-max", Timing.patienceMax(timeout.max()));
+    Duration heartbeat = duration(section, "heartbeat-interval", byDefault.heartbeatInterval());
+    Duration stall = duration(section, "disk-stall-timeout", byDefault.diskStallTimeout());
     int quorum = section.clusterWide().number("accept-quorum", 0, 0, 1024);
-    int drift =
-        shared.number(
-            "clock-drift-max-permille",
-            (int) Math.round(Leases.defaults().clockDriftMax() * 1000),
-            0,
-            500);
+    double drift = clockDrift(shared, Leases.defaults().clockDriftMax());
     Pipeline pipeline = pipeline(section);
     int chunk =
-        size(section, "snapshot-chunk", Snapshots.defaults().chunkBytes(), 64L << 20).toIntBytes();
+        (int) bytes(section, "snapshot-chunk", Snapshots.defaults().chunkBytes(), 64L << 20);
     return new PaxosConfig(
         new Timing(timeout.min(), timeout.max(), patience, heartbeat, stall),
         quorum,
-        new Leases(leases, drift / 1000.0),
+        new Leases(leases, drift),
         pipeline,
         new Snapshots(chunk));
   }
@@ -91,16 +83,11 @@ public final class PaxosPlugin implements BackendPlugin {
   private static Pipeline pipeline(ConfigSection section) {
     Pipeline byDefault = Pipeline.defaults();
     return new Pipeline(
-        size(section, "accept-size-max", byDefault.acceptBytesMax(), 64L << 20).toIntBytes(),
-        size(section, "ahead-bytes-max", byDefault.aheadBytesMax(), byDefault.aheadBytesMax())
-            .toIntBytes(),
+        (int) bytes(section, "accept-size-max", byDefault.acceptBytesMax(), 64L << 20),
+        (int)
+            bytes(section, "ahead-bytes-max", byDefault.aheadBytesMax(), byDefault.aheadBytesMax()),
         section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
-        size(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30).bytes(),
-        size(section, "log-window", byDefault.logWindowBytes(), 16L << 30).bytes());
-  }
-
-  private static DataSize size(ConfigSection section, String key, long byDefault, long maxBytes) {
-    return section.size(
-        key, new DataSize(byDefault), DataSize.ofKibibytes(1), new DataSize(maxBytes));
+        bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
+        bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));
   }
 }

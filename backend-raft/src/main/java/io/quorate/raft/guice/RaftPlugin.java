@@ -2,6 +2,11 @@
 
 package io.quorate.raft.guice;
 
+import static io.quorate.node.plugin.BackendSettings.bytes;
+import static io.quorate.node.plugin.BackendSettings.clockDrift;
+import static io.quorate.node.plugin.BackendSettings.duration;
+import static io.quorate.node.plugin.BackendSettings.leaseTiming;
+
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
 import io.quorate.core.quorum.Quiescence;
@@ -23,8 +28,6 @@ import java.time.Duration;
  * @hidden
  */
 public final class RaftPlugin implements BackendPlugin {
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofHours(1);
 
   @Override
   public String name() {
@@ -40,85 +43,43 @@ public final class RaftPlugin implements BackendPlugin {
   static RaftConfig read(ConfigSection section) {
     // Read in full before anything is refused, so that all wrong values are told at once.
     boolean leases = section.clusterWide().flag("lease-reads", Safeguards.defaults().leaseReads());
-    // A lease rests on the timeouts of all voters and on one bound for their clocks. Without leases
-    // each replica may have its own, so that they can be changed one replica after the other.
-    ConfigSection shared = leases ? section.clusterWide() : section;
-    Timed timed = timed(section, shared);
-    Guarded guarded = guarded(section, shared);
+    ConfigSection shared = leaseTiming(section, leases);
+    Timing timing = Timing.defaults();
+    DurationRange usual =
+        new DurationRange(timing.electionTimeoutMin(), timing.electionTimeoutMax());
+    DurationRange timeout = shared.range("election-timeout", usual.toString());
+    Duration limit = duration(section, "patience-max", Timing.patienceMax(timeout.max()));
+    Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
+    Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
+    Duration rest = section.duration("rest", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
+    boolean preVote = section.flag("pre-vote", Safeguards.defaults().preVote());
+    boolean checkQuorum = section.flag("check-quorum", Safeguards.defaults().checkQuorum());
+    double drift = clockDrift(shared, Safeguards.defaults().clockDriftMax());
     Pipeline pipeline = pipeline(section);
     Snapshots snapshots = snapshots(section);
     return new RaftConfig(
-        new Timing(
-            timed.election.min(),
-            timed.election.max(),
-            timed.patienceMax,
-            timed.heartbeat,
-            timed.diskStall,
-            timed.rest),
-        new Safeguards(
-            guarded.preVote, guarded.checkQuorum, leases, guarded.driftPermille / 1000.0),
+        new Timing(timeout.min(), timeout.max(), limit, heartbeat, stall, rest),
+        new Safeguards(preVote, checkQuorum, leases, drift),
         pipeline,
         snapshots);
-  }
-
-  private record Timed(
-      DurationRange election,
-      Duration patienceMax,
-      Duration heartbeat,
-      Duration diskStall,
-      Duration rest) {}
-
-  private record Guarded(boolean preVote, boolean checkQuorum, int driftPermille) {}
-
-  private static Timed timed(ConfigSection section, ConfigSection shared) {
-    Timing byDefault = Timing.defaults();
-    DurationRange election =
-        shared.range(
-            "election-timeout",
-            new DurationRange(byDefault.electionTimeoutMin(), byDefault.electionTimeoutMax())
-                .toString());
-    return new Timed(
-        election,
-        section.duration("patience-max", Timing.patienceMax(election.max()), SHORTEST, LONGEST),
-        section.duration("heartbeat-interval", byDefault.heartbeatInterval(), SHORTEST, LONGEST),
-        section.duration("disk-stall-timeout", byDefault.diskStallTimeout(), SHORTEST, LONGEST),
-        section.duration("rest", byDefault.rest(), Quiescence.NONE, Quiescence.LONGEST));
-  }
-
-  private static Guarded guarded(ConfigSection section, ConfigSection shared) {
-    Safeguards byDefault = Safeguards.defaults();
-    return new Guarded(
-        section.flag("pre-vote", byDefault.preVote()),
-        section.flag("check-quorum", byDefault.checkQuorum()),
-        shared.number(
-            "clock-drift-max-permille",
-            (int) Math.round(byDefault.clockDriftMax() * 1000),
-            0,
-            500));
   }
 
   private static Pipeline pipeline(ConfigSection section) {
     Pipeline byDefault = Pipeline.defaults();
     return new Pipeline(
-        size(section, "append-size-max", byDefault.appendBytesMax(), 64L << 20).toIntBytes(),
+        (int) bytes(section, "append-size-max", byDefault.appendBytesMax(), 64L << 20),
         section.number("appends-in-flight-max", byDefault.appendsInFlightMax(), 1, 1024),
-        size(section, "append-bytes-in-flight-max", byDefault.appendBytesInFlightMax(), 4L << 30)
-            .bytes(),
+        bytes(section, "append-bytes-in-flight-max", byDefault.appendBytesInFlightMax(), 4L << 30),
         section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
-        size(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30).bytes(),
-        size(section, "log-window", byDefault.logWindowBytes(), 16L << 30).bytes());
+        bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
+        bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));
   }
 
   private static Snapshots snapshots(ConfigSection section) {
     Snapshots byDefault = Snapshots.defaults();
     return new Snapshots(
-        size(section, "snapshot-chunk", byDefault.chunkBytes(), 64L << 20).toIntBytes(),
+        (int) bytes(section, "snapshot-chunk", byDefault.chunkBytes(), 64L << 20),
         section.size("retain-bytes", new DataSize(byDefault.retainBytes())).bytes(),
         section.number("retain-slots", (int) byDefault.retainSlots(), 0, Integer.MAX_VALUE));
-  }
-
-  private static DataSize size(ConfigSection section, String key, long byDefault, long maxBytes) {
-    return section.size(
-        key, new DataSize(byDefault), DataSize.ofKibibytes(1), new DataSize(maxBytes));
   }
 }

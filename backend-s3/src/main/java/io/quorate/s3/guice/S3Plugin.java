@@ -2,9 +2,12 @@
 
 package io.quorate.s3.guice;
 
+import static io.quorate.node.plugin.BackendSettings.bytes;
+import static io.quorate.node.plugin.BackendSettings.clockDrift;
+import static io.quorate.node.plugin.BackendSettings.duration;
+
 import com.google.inject.Module;
 import io.quorate.node.config.ConfigSection;
-import io.quorate.node.config.DataSize;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.S3Config.Append;
@@ -93,10 +96,9 @@ public final class S3Plugin implements BackendPlugin {
     int perSecondByDefault = place instanceof StorePlace.Folder ? 0 : byDefault.putsPerSecondMax();
     int window = section.number("puts-in-flight", byDefault.putsInFlightMax(), 1, 16);
     long bytesInFlight =
-        size(section, "put-bytes-in-flight-max", byDefault.putBytesInFlightMax(), 4 * GIBIBYTE)
-            .bytes();
+        bytes(section, "put-bytes-in-flight-max", byDefault.putBytesInFlightMax(), 4 * GIBIBYTE);
     int batchBytes =
-        size(section, "batch-size-max", byDefault.batchBytesMax(), GIBIBYTE / 16).toIntBytes();
+        (int) bytes(section, "batch-size-max", byDefault.batchBytesMax(), GIBIBYTE / 16);
     int batchCommands =
         section.number("batch-commands-max", byDefault.batchCommandsMax(), 1, 1_000_000);
     Duration linger = orNone(section, "linger", byDefault.linger());
@@ -113,11 +115,9 @@ public final class S3Plugin implements BackendPlugin {
     Reads byDefault = Reads.defaults();
     ConfigSection everywhere = section.clusterWide();
     Duration lease = orNone(everywhere, "lease", byDefault.lease());
-    int permille =
-        everywhere.number(
-            "clock-drift-max-permille", (int) Math.round(byDefault.clockDriftMax() * 1000), 0, 500);
+    double drift = clockDrift(everywhere, byDefault.clockDriftMax());
     ReadBarrier barrier = everywhere.choice("read-barrier", byDefault.barrier());
-    return () -> new Reads(lease, permille / 1000.0, barrier);
+    return () -> new Reads(lease, drift, barrier);
   }
 
   private static Supplier<Requests> requests(ConfigSection section) {
@@ -129,8 +129,7 @@ public final class S3Plugin implements BackendPlugin {
     boolean hedge = section.flag("hedge", byDefault.hedge());
     int gets = section.number("gets-in-flight", byDefault.getsInFlightMax(), 1, 64);
     long getBytes =
-        size(section, "get-bytes-in-flight-max", byDefault.getBytesInFlightMax(), 4 * GIBIBYTE)
-            .bytes();
+        bytes(section, "get-bytes-in-flight-max", byDefault.getBytesInFlightMax(), 4 * GIBIBYTE);
     Duration poll = duration(section, "tail-poll-min", byDefault.tailPollMin());
     Duration pollMax = duration(section, "tail-poll-max", byDefault.tailPollMax());
     return () ->
@@ -142,8 +141,7 @@ public final class S3Plugin implements BackendPlugin {
     Snapshots byDefault = Snapshots.defaults();
     int everySlots =
         section.number("snapshot-every-slots", (int) byDefault.everySlots(), 1, Integer.MAX_VALUE);
-    int partBytes =
-        size(section, "snapshot-part", byDefault.partBytes(), GIBIBYTE / 4).toIntBytes();
+    int partBytes = (int) bytes(section, "snapshot-part", byDefault.partBytes(), GIBIBYTE / 4);
     int retain =
         section.number("retain-slots", (int) byDefault.retainSlots(), 0, Integer.MAX_VALUE);
     Duration sweep =
@@ -160,16 +158,7 @@ public final class S3Plugin implements BackendPlugin {
     return () -> new Members(interval, forget);
   }
 
-  private static Duration duration(ConfigSection section, String key, Duration byDefault) {
-    return section.duration(key, byDefault, SHORTEST, LONGEST);
-  }
-
   private static Duration orNone(ConfigSection section, String key, Duration byDefault) {
     return section.duration(key, byDefault, Duration.ZERO, LONGEST);
-  }
-
-  private static DataSize size(ConfigSection section, String key, long byDefault, long maxBytes) {
-    return section.size(
-        key, new DataSize(byDefault), DataSize.ofKibibytes(1), new DataSize(maxBytes));
   }
 }

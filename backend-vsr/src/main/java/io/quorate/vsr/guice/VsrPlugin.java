@@ -2,11 +2,15 @@
 
 package io.quorate.vsr.guice;
 
+import static io.quorate.node.plugin.BackendSettings.bytes;
+import static io.quorate.node.plugin.BackendSettings.clockDrift;
+import static io.quorate.node.plugin.BackendSettings.duration;
+import static io.quorate.node.plugin.BackendSettings.leaseTiming;
+
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
 import io.quorate.core.quorum.Quiescence;
 import io.quorate.node.config.ConfigSection;
-import io.quorate.node.config.DataSize;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.VsrConfig.Pipeline;
@@ -41,8 +45,6 @@ import java.time.Duration;
  * @hidden
  */
 public final class VsrPlugin implements BackendPlugin {
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofHours(1);
 
   @Override
   public String name() {
@@ -59,31 +61,22 @@ public final class VsrPlugin implements BackendPlugin {
     // Read in full before anything is refused, so that all wrong values are told at once.
     Safeguards byDefault = Safeguards.defaults();
     boolean leases = section.clusterWide().flag("lease-reads", byDefault.leaseReads());
-    // A lease rests on the timeouts of all replicas and on one bound for their clocks. Without
-    // leases each may have its own, so that they can be changed one replica after the other.
-    ConfigSection shared = leases ? section.clusterWide() : section;
+    ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();
-    Duration patience =
-        shared.duration("view-change-timeout", timing.viewChangeTimeout(), SHORTEST, LONGEST);
-    Duration patienceMax =
-        section.duration("patience-max", Timing.patienceMax(patience), SHORTEST, LONGEST);
-    Duration heartbeat =
-        section.duration("heartbeat-interval", timing.heartbeatInterval(), SHORTEST, LONGEST);
-    Duration stall =
-        section.duration("disk-stall-timeout", timing.diskStallTimeout(), SHORTEST, LONGEST);
+    Duration patience = duration(shared, "view-change-timeout", timing.viewChangeTimeout());
+    Duration patienceMax = duration(section, "patience-max", Timing.patienceMax(patience));
+    Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
+    Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
     Duration rest = section.duration("rest", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
-    int drift =
-        shared.number(
-            "clock-drift-max-permille", (int) Math.round(byDefault.clockDriftMax() * 1000), 0, 500);
-    Duration tolerance =
-        section.duration("clock-tolerance", byDefault.clockToleranceMax(), SHORTEST, LONGEST);
+    double drift = clockDrift(shared, byDefault.clockDriftMax());
+    Duration tolerance = duration(section, "clock-tolerance", byDefault.clockToleranceMax());
     int replication = section.clusterWide().number("replication-quorum", 0, 0, 1024);
     int viewChange = section.clusterWide().number("view-change-quorum", 0, 0, 1024);
     Pipeline pipeline = pipeline(section);
     Snapshots snapshots = snapshots(section);
     return new VsrConfig(
         new Timing(patience, patienceMax, heartbeat, stall, rest),
-        new Safeguards(leases, drift / 1000.0, tolerance, replication, viewChange),
+        new Safeguards(leases, drift, tolerance, replication, viewChange),
         pipeline,
         snapshots);
   }
@@ -91,22 +84,17 @@ public final class VsrPlugin implements BackendPlugin {
   private static Pipeline pipeline(ConfigSection section) {
     Pipeline byDefault = Pipeline.defaults();
     return new Pipeline(
-        size(section, "prepare-size-max", byDefault.prepareBytesMax(), 64L << 20).toIntBytes(),
-        size(section, "ahead-bytes-max", byDefault.aheadBytesMax(), 4L << 30).bytes(),
+        (int) bytes(section, "prepare-size-max", byDefault.prepareBytesMax(), 64L << 20),
+        bytes(section, "ahead-bytes-max", byDefault.aheadBytesMax(), 4L << 30),
         section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
-        size(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30).bytes(),
-        size(section, "log-window", byDefault.logWindowBytes(), 16L << 30).bytes());
+        bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
+        bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));
   }
 
   private static Snapshots snapshots(ConfigSection section) {
     Snapshots byDefault = Snapshots.defaults();
     return new Snapshots(
-        size(section, "snapshot-chunk", byDefault.chunkBytes(), 64L << 20).toIntBytes(),
+        (int) bytes(section, "snapshot-chunk", byDefault.chunkBytes(), 64L << 20),
         section.number("retain-slots", (int) byDefault.retainSlots(), 0, Integer.MAX_VALUE));
-  }
-
-  private static DataSize size(ConfigSection section, String key, long byDefault, long maxBytes) {
-    return section.size(
-        key, new DataSize(byDefault), DataSize.ofKibibytes(1), new DataSize(maxBytes));
   }
 }

@@ -1,0 +1,85 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.check;
+
+import java.time.Duration;
+
+/**
+ * Validates a backend's settings. A failed check throws an {@link IllegalArgumentException} that
+ * names the key in the configuration file.
+ *
+ * @param section the prefix of the keys, such as {@code quorate.raft}
+ */
+public record SettingChecks(String section) {
+  /** Requires a condition; {@code problem} continues a sentence that starts with the key. */
+  public void require(boolean holds, String key, String problem) {
+    if (!holds) {
+      throw new IllegalArgumentException(section + "." + key + " " + problem);
+    }
+  }
+
+  /** Requires a duration above zero. */
+  public void positive(Duration value, String key) {
+    require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
+  }
+
+  /** Requires an inclusive lower bound. */
+  public void atLeast(long value, long min, String key) {
+    require(value >= min, key, "must be at least " + min + ", was " + value);
+  }
+
+  /** Requires inclusive bounds. */
+  public void between(long value, long min, long max, String key) {
+    require(
+        value >= min && value <= max,
+        key,
+        "must be between " + min + " and " + max + ", was " + value);
+  }
+
+  /** Requires a duration from zero to {@code max}, which is a whole number of seconds. */
+  public void upTo(Duration value, Duration max, String key) {
+    require(
+        !value.isNegative() && value.compareTo(max) <= 0,
+        key,
+        "must be between 0 and " + max.toSeconds() + " s, was " + value);
+  }
+
+  /** Requires a clock drift that leaves at least half of a lease. */
+  public void clockDrift(double fraction) {
+    require(
+        fraction >= 0 && fraction <= 0.5,
+        "clock-drift-max-permille",
+        "must be between 0 and 500, was " + Math.round(fraction * 1000));
+  }
+
+  /** Requires that the limit of an adaptive timeout is not below its initial value. */
+  public void adaptiveLimit(Duration limit, Duration timeout, String timeoutName) {
+    require(
+        limit.compareTo(timeout) >= 0,
+        "patience-max",
+        "must be at least the " + timeoutName + ", " + millis(timeout) + "; was " + millis(limit));
+  }
+
+  /**
+   * Checks a randomized election timeout against its adaptive limit and the heartbeat interval.
+   *
+   * @param rivals the protocol's word for replicas that try to become the leader
+   */
+  public void electionTimeout(
+      Duration min, Duration max, Duration limit, Duration heartbeat, String rivals) {
+    String range = millis(min) + " .. " + millis(max);
+    require(
+        max.compareTo(min) > 0,
+        "election-timeout",
+        "must be a range, so that two " + rivals + " do not meet again and again; was " + range);
+    adaptiveLimit(limit, max, "upper election-timeout");
+    require(
+        heartbeat.multipliedBy(3).compareTo(min) <= 0,
+        "heartbeat-interval",
+        "must be at most a third of the lower election-timeout");
+  }
+
+  private static String millis(Duration duration) {
+    return duration.toMillis() + " ms";
+  }
+}
