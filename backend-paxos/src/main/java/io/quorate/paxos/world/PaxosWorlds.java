@@ -5,7 +5,6 @@ package io.quorate.paxos.world;
 import io.quorate.api.NodeId;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.backend.PaxosBackend;
-import io.quorate.paxos.backend.PaxosVariations;
 import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.LeaseGrants;

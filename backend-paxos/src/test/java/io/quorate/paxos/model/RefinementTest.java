@@ -5,7 +5,7 @@ package io.quorate.paxos.model;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.paxos.backend.PaxosBackend;
-import io.quorate.paxos.backend.PaxosVariations;
+import io.quorate.paxos.world.PaxosVariations;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;

@@ -5,7 +5,6 @@ package io.quorate.raft.world;
 import io.quorate.api.NodeId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.backend.RaftBackend;
-import io.quorate.raft.backend.RaftVariations;
 import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.LeaseGrants;

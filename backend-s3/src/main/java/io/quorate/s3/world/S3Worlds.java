@@ -4,7 +4,6 @@ package io.quorate.s3.world;
 
 import io.quorate.s3.S3Config;
 import io.quorate.s3.backend.S3Backend;
-import io.quorate.s3.backend.S3Variations;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;

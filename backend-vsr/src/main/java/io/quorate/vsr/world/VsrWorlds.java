@@ -7,7 +7,6 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.Traits;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.backend.VsrBackend;
-import io.quorate.vsr.backend.VsrVariations;
 import java.util.List;
 
 /** VSR as the simulator runs it: a configuration for each seed, and the rules of its views. */

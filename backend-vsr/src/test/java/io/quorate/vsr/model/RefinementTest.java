@@ -9,7 +9,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.backend.VsrBackend;
-import io.quorate.vsr.backend.VsrVariations;
+import io.quorate.vsr.world.VsrVariations;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

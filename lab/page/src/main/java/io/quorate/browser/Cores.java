@@ -5,25 +5,24 @@ package io.quorate.browser;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogBase;
-import io.quorate.core.log.LogView;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.sim.oracle.ForwardingBackend;
+import io.quorate.sim.oracle.ForwardingCore;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A backend that remembers the newest core of each replica, so that one can look into its log. */
-final class Cores implements Backend {
-  private final Backend backend;
+final class Cores extends ForwardingBackend {
   private final TreeMap<NodeId, ReplicaCore> cores = new TreeMap<>();
 
   Cores(Backend backend) {
-    this.backend = backend;
+    super(backend);
   }
 
   @Nullable ReplicaCore of(NodeId node) {
@@ -38,26 +37,6 @@ final class Cores implements Backend {
   }
 
   @Override
-  public String name() {
-    return backend.name();
-  }
-
-  @Override
-  public Needs needs() {
-    return backend.needs();
-  }
-
-  @Override
-  public boolean repairs() {
-    return backend.repairs();
-  }
-
-  @Override
-  public MessageCodec codec() {
-    return backend.codec();
-  }
-
-  @Override
   public byte[] afterLostDisk(int members) throws CannotRecover {
     return backend.afterLostDisk(members);
   }
@@ -68,12 +47,11 @@ final class Cores implements Backend {
   }
 
   /** Makes its status once for each step: the stage looks at all replicas after every event. */
-  private static final class Watched implements ReplicaCore {
-    private final ReplicaCore core;
+  private static final class Watched extends ForwardingCore {
     private @Nullable ReplicaStatus status;
 
     Watched(ReplicaCore core) {
-      this.core = core;
+      super(core);
     }
 
     @Override
@@ -94,31 +72,6 @@ final class Cores implements Backend {
         status = core.status();
       }
       return status;
-    }
-
-    @Override
-    public long deadlineNanos() {
-      return core.deadlineNanos();
-    }
-
-    @Override
-    public void gathered(int commands) {
-      core.gathered(commands);
-    }
-
-    @Override
-    public boolean saturated(boolean full, Now now) {
-      return core.saturated(full, now);
-    }
-
-    @Override
-    public String withoutRoom() {
-      return core.withoutRoom();
-    }
-
-    @Override
-    public LogView log() {
-      return core.log();
     }
   }
 }

@@ -4,15 +4,14 @@ package io.quorate.sim.refinement;
 
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.LogView;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
-import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.sim.oracle.ForwardingCore;
 
 /** A backend as it ships, where somebody has to explain each step of each replica. */
 public record ExplainedBackend(Backend backend, Explainer explainer) implements Backend {
@@ -34,55 +33,22 @@ public record ExplainedBackend(Backend backend, Explainer explainer) implements 
 
   @Override
   public ReplicaCore core(Seat seat) {
-    return new ExplainedCore(backend.core(seat), seat, explainer);
-  }
+    return new ForwardingCore(backend.core(seat)) {
 
-  private record ExplainedCore(ReplicaCore core, Seat seat, Explainer explainer)
-      implements ReplicaCore {
+      @Override
+      public void restore(DurableState state, Now now, Effects out) {
+        explainer.restoring(seat.self(), Configuration.ofVoters(seat.members()), state);
+        StepEffects seen = new StepEffects();
+        core.restore(state, now, seen.before(out));
+        explainer.stepped(seat.self(), null, seen, core.status());
+      }
 
-    @Override
-    public void restore(DurableState state, Now now, Effects out) {
-      explainer.restoring(seat.self(), Configuration.ofVoters(seat.members()), state);
-      StepEffects seen = new StepEffects();
-      core.restore(state, now, seen.before(out));
-      explainer.stepped(seat.self(), null, seen, core.status());
-    }
-
-    @Override
-    public void step(Event event, Now now, Effects out) {
-      StepEffects seen = new StepEffects();
-      core.step(event, now, seen.before(out));
-      explainer.stepped(seat.self(), event, seen, core.status());
-    }
-
-    @Override
-    public long deadlineNanos() {
-      return core.deadlineNanos();
-    }
-
-    @Override
-    public void gathered(int commands) {
-      core.gathered(commands);
-    }
-
-    @Override
-    public boolean saturated(boolean full, Now now) {
-      return core.saturated(full, now);
-    }
-
-    @Override
-    public String withoutRoom() {
-      return core.withoutRoom();
-    }
-
-    @Override
-    public LogView log() {
-      return core.log();
-    }
-
-    @Override
-    public ReplicaStatus status() {
-      return core.status();
-    }
+      @Override
+      public void step(Event event, Now now, Effects out) {
+        StepEffects seen = new StepEffects();
+        core.step(event, now, seen.before(out));
+        explainer.stepped(seat.self(), event, seen, core.status());
+      }
+    };
   }
 }

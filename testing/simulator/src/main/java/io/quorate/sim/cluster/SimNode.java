@@ -18,6 +18,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.replica.Replica;
@@ -33,7 +34,6 @@ import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
 import io.quorate.sim.oracle.ObservedBackend;
-import io.quorate.sim.oracle.ObservedCore;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.outside.EffectCalls;
 import io.quorate.sim.outside.Receiver;
@@ -70,7 +70,7 @@ public final class SimNode implements VirtualHost.Machine {
   private @Nullable SimTransport transport;
   private @Nullable SimObjectStore store;
   private @Nullable Replica replica;
-  private @Nullable ObservedCore core;
+  private @Nullable ReplicaCore core;
   private @Nullable StateMachine stateMachine;
   private boolean paused;
   private boolean ioGoesOn;
@@ -148,7 +148,7 @@ public final class SimNode implements VirtualHost.Machine {
 
   /** The core's picture of itself at this instant; null while nothing runs. */
   public @Nullable ReplicaStatus status() {
-    ObservedCore running = core;
+    ReplicaCore running = core;
     return running == null || replica == null ? null : running.status();
   }
 

@@ -2,53 +2,50 @@
 
 package io.quorate.sim.oracle;
 
+import io.quorate.core.log.DurableState;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.MessageCodec;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import java.util.function.Consumer;
 
-/** A backend whose cores are watched: the runtime under test does not notice. */
-public final class ObservedBackend implements Backend {
-  private final Backend backend;
+/** A backend that reports every protocol input and output to an observer. */
+public final class ObservedBackend extends ForwardingBackend {
   private final CoreObserver observer;
-  private final Consumer<ObservedCore> made;
+  private final Consumer<ReplicaCore> made;
 
   /**
    * Watches the cores of one incarnation of one replica.
    *
-   * @param made told of the core when it is made
+   * @param made receives the core when it is created
    */
-  public ObservedBackend(Backend backend, CoreObserver observer, Consumer<ObservedCore> made) {
-    this.backend = backend;
+  public ObservedBackend(Backend backend, CoreObserver observer, Consumer<ReplicaCore> made) {
+    super(backend);
     this.observer = observer;
     this.made = made;
   }
 
   @Override
-  public String name() {
-    return backend.name();
-  }
-
-  @Override
-  public Needs needs() {
-    return backend.needs();
-  }
-
-  @Override
-  public boolean repairs() {
-    return backend.repairs();
-  }
-
-  @Override
   public ReplicaCore core(Seat seat) {
-    ObservedCore core = new ObservedCore(backend.core(seat), observer);
-    made.accept(core);
-    return core;
-  }
+    ReplicaCore observed =
+        new ForwardingCore(backend.core(seat)) {
+          @Override
+          public void restore(DurableState state, Now now, Effects out) {
+            observer.restoring(state);
+            core.restore(state, now, new ObservedEffects(out, observer));
+            observer.stepped(core);
+          }
 
-  @Override
-  public MessageCodec codec() {
-    return backend.codec();
+          @Override
+          public void step(Event event, Now now, Effects out) {
+            observer.stepping(event);
+            core.step(event, now, new ObservedEffects(out, observer));
+            observer.stepped(core);
+          }
+        };
+    made.accept(observed);
+    return observed;
   }
 }

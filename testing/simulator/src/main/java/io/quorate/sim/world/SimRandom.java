@@ -56,6 +56,22 @@ public final class SimRandom implements RandomGenerator {
     return Math.clamp(value, least, most);
   }
 
+  /** Returns a number between the inclusive bounds; each bit length is equally likely. */
+  public long bitsBetween(long least, long most) {
+    long bits = between(bitLength(least), bitLength(most));
+    long low = Math.max(least, 1L << (bits - 1));
+    return between(low, Math.max(low, Math.min(most, (1L << bits) - 1)));
+  }
+
+  private static int bitLength(long value) {
+    return Long.SIZE - Long.numberOfLeadingZeros(value);
+  }
+
+  /** Returns true or false with equal probability. */
+  public boolean coin() {
+    return between(0, 1) == 1;
+  }
+
   /** True with this probability. */
   public boolean chance(double probability) {
     return unit() < probability;

@@ -1,13 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.s3.backend;
+package io.quorate.s3.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.s3.S3Config;
+import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
-import java.util.Random;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,7 @@ final class S3VariationsTest {
     int leases = 0;
     int quick = 0;
     for (int seed = 0; seed < 5_000; seed++) {
-      S3Config config = S3Variations.draw(new SplittableRandom(seed));
+      S3Config config = S3Variations.draw(new SimRandom(seed));
       windows.add(config.append().putsInFlightMax());
       lingers.add(config.append().linger());
       leases += config.reads().lease().isZero() ? 0 : 1;
@@ -34,6 +33,6 @@ final class S3VariationsTest {
 
   @Test
   void theSameNumbersMakeTheSameConfiguration() {
-    assertThat(S3Variations.draw(new Random(4))).isEqualTo(S3Variations.draw(new Random(4)));
+    assertThat(S3Variations.draw(new SimRandom(4))).isEqualTo(S3Variations.draw(new SimRandom(4)));
   }
 }

@@ -1,0 +1,47 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.oracle;
+
+import io.quorate.core.log.LogView;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.ReplicaStatus;
+
+/** A wrapper that intercepts {@code restore} and {@code step}, and forwards all other calls. */
+public abstract class ForwardingCore implements ReplicaCore {
+  protected final ReplicaCore core;
+
+  protected ForwardingCore(ReplicaCore core) {
+    this.core = core;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return core.deadlineNanos();
+  }
+
+  @Override
+  public void gathered(int commands) {
+    core.gathered(commands);
+  }
+
+  @Override
+  public boolean saturated(boolean full, Now now) {
+    return core.saturated(full, now);
+  }
+
+  @Override
+  public String withoutRoom() {
+    return core.withoutRoom();
+  }
+
+  @Override
+  public LogView log() {
+    return core.log();
+  }
+
+  @Override
+  public ReplicaStatus status() {
+    return core.status();
+  }
+}
