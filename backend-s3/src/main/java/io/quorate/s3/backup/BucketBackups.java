@@ -7,6 +7,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
+import io.quorate.s3.attempt.BlockingStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ public final class BucketBackups implements BackupStore {
   private static final Pattern OWN_KEY = Pattern.compile("manifest|[0-9a-f-]{36}-[0-9]{6,}");
 
   private final ObjectStore store;
-  private final ObjectCalls calls;
+  private final BlockingStore calls;
   private final String address;
   private final String base;
 
@@ -50,7 +51,7 @@ public final class BucketBackups implements BackupStore {
    */
   public BucketBackups(ObjectStore store, String address, String prefix) {
     this.store = store;
-    this.calls = new ObjectCalls(store);
+    this.calls = BlockingStore.forBackups(store);
     this.address = address;
     this.base = prefix.isEmpty() ? "" : prefix + "/";
   }
@@ -63,7 +64,8 @@ public final class BucketBackups implements BackupStore {
   @Override
   public SortedMap<String, Boolean> list() throws IOException {
     SortedMap<String, Boolean> found = new TreeMap<>();
-    for (String key : calls.list(base)) {
+    for (ObjectResult.Item item : calls.list(base)) {
+      String key = item.key();
       String[] names = key.substring(base.length()).split("/", -1);
       if (names.length == 2) {
         found.merge(names[0], MANIFEST.equals("/" + names[1]), Boolean::logicalOr);
@@ -132,6 +134,7 @@ public final class BucketBackups implements BackupStore {
   private List<String> keysOf(String name) throws IOException {
     String prefix = base + name + "/";
     return calls.list(prefix).stream()
+        .map(ObjectResult.Item::key)
         .filter(key -> OWN_KEY.matcher(key.substring(prefix.length())).matches())
         .toList();
   }
@@ -180,7 +183,7 @@ public final class BucketBackups implements BackupStore {
         throw new IOException(describe(name) + " was written by somebody else meanwhile");
       }
       // The backup is complete, whether or not this succeeds.
-      ObjectCalls.tidy(() -> {
+      BlockingStore.cleanUp(() -> {
         for (String key : keysOf(name)) {
           if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
             calls.delete(key); // of attempts that can no longer become a backup
@@ -192,7 +195,7 @@ public final class BucketBackups implements BackupStore {
     @Override
     public void close() {
       if (!referenced) {
-        ObjectCalls.tidy(() -> {
+        BlockingStore.cleanUp(() -> {
           out.settle();
           for (int part = 0; part < out.parts(); part++) {
             calls.delete(base + name + part(attempt, part));
@@ -207,7 +210,7 @@ public final class BucketBackups implements BackupStore {
     private final String name;
     private final String attempt;
     private final int parts;
-    private ObjectCalls.@Nullable Begun ahead;
+    private BlockingStore.@Nullable Pending ahead;
     private int next;
     private byte[] part = {};
     private int at;
@@ -227,7 +230,7 @@ public final class BucketBackups implements BackupStore {
         if (next == parts) {
           return false;
         }
-        ObjectCalls.Begun begun = ahead == null ? calls.begin(get(next)) : ahead;
+        BlockingStore.Pending begun = ahead == null ? calls.begin(get(next)) : ahead;
         ObjectResult result = calls.finish(begun);
         ahead = next + 1 < parts ? calls.begin(get(next + 1)) : null;
         if (!(result instanceof ObjectResult.Found found)) {

@@ -4,6 +4,7 @@ package io.quorate.s3.backup;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.BlockingStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
@@ -22,15 +23,15 @@ final class PartsOutput extends OutputStream {
     ObjectRequest write(int part, byte[] bytes);
   }
 
-  private final ObjectCalls calls;
+  private final BlockingStore calls;
   private final int partBytes;
   private final Maker maker;
-  private final ArrayDeque<ObjectCalls.Begun> underWay = new ArrayDeque<>();
+  private final ArrayDeque<BlockingStore.Pending> underWay = new ArrayDeque<>();
   private byte[] part = {};
   private int filled;
   private int parts;
 
-  PartsOutput(ObjectCalls calls, int partBytes, Maker maker) {
+  PartsOutput(BlockingStore calls, int partBytes, Maker maker) {
     this.calls = calls;
     this.partBytes = partBytes;
     this.maker = maker;
@@ -82,7 +83,7 @@ final class PartsOutput extends OutputStream {
 
   /** Waits until nothing is on its way any more, whatever came of it: so that it can be deleted. */
   void settle() {
-    for (ObjectCalls.Begun begun = underWay.poll(); begun != null; begun = underWay.poll()) {
+    for (BlockingStore.Pending begun = underWay.poll(); begun != null; begun = underWay.poll()) {
       ObjectResult unused = begun.answer().join(); // the store answers in time, whatever happens
     }
   }

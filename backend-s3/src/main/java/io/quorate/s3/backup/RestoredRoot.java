@@ -10,6 +10,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.StartException;
+import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.layout.Leader;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.Root;
@@ -28,7 +29,7 @@ import java.util.UUID;
  * refers.
  */
 public final class RestoredRoot {
-  private final ObjectCalls calls;
+  private final BlockingStore calls;
   private final ObjectKeys keys;
   private final GroupId name;
 
@@ -38,7 +39,7 @@ public final class RestoredRoot {
    * @param prefix what all keys of the store begin with, as configured
    */
   public RestoredRoot(ObjectStore store, String prefix, GroupId name) {
-    this.calls = new ObjectCalls(store);
+    this.calls = BlockingStore.forBackups(store);
     this.keys = new ObjectKeys(prefix, name);
     this.name = name;
   }
@@ -134,7 +135,7 @@ public final class RestoredRoot {
 
   /** What is left, a leader finds later. */
   private void remove(SnapshotPlace place, int parts) {
-    ObjectCalls.tidy(() -> {
+    BlockingStore.cleanUp(() -> {
       calls.delete(keys.manifest(place));
       for (int part = 0; part < parts; part++) {
         calls.delete(keys.part(place, part));

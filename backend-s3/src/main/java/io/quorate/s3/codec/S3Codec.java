@@ -2,11 +2,13 @@
 
 package io.quorate.s3.codec;
 
+import static io.quorate.core.port.WireValues.notNegative;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.WireValues;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.s3.codec.proto.HandOverHead;
 import io.quorate.s3.codec.proto.HeartbeatHead;
@@ -128,16 +130,11 @@ public final class S3Codec implements MessageCodec {
     if (attachments.size() != 1) {
       throw new MalformedMessage("a push of " + attachments.size() + " entries instead of one");
     }
-    try {
-      Entry entry = Entry.decode(attachments.get(0));
-      entry.verifyBody();
-      if (entry.epoch() > epoch) {
-        throw new MalformedMessage(entry + " pushed in epoch " + epoch);
-      }
-      return new Push(epoch, notNegative(head.getRootVersion(), "version"), entry);
-    } catch (CorruptEntry e) {
-      throw new MalformedMessage("an entry is damaged", e);
+    Entry entry = WireValues.entry(attachments.get(0));
+    if (entry.epoch() > epoch) {
+      throw new MalformedMessage(entry + " pushed in epoch " + epoch);
     }
+    return new Push(epoch, notNegative(head.getRootVersion(), "version"), entry);
   }
 
   private static NodeId node(String name) throws MalformedMessage {
@@ -146,12 +143,5 @@ public final class S3Codec implements MessageCodec {
     } catch (IllegalArgumentException e) {
       throw new MalformedMessage("a node has no proper name", e);
     }
-  }
-
-  private static long notNegative(long value, String what) throws MalformedMessage {
-    if (value < 0) {
-      throw new MalformedMessage("a " + what + " is negative: " + value);
-    }
-    return value;
   }
 }

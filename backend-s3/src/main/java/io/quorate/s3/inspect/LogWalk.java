@@ -5,6 +5,7 @@ package io.quorate.s3.inspect;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.inspect.PrefixReport.Findings;
 import io.quorate.s3.layout.CorruptObject;
 import io.quorate.s3.layout.ObjectKeys;
@@ -13,6 +14,7 @@ import io.quorate.s3.layout.Sealed;
 import io.quorate.s3.layout.Segment;
 import io.quorate.s3.layout.SnapshotPlace;
 import io.quorate.s3.layout.StoredObject;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +33,7 @@ final class LogWalk {
 
   private final Root root;
   private final ObjectKeys keys;
-  private final StoreReader reader;
+  private final BlockingStore reader;
   private final Findings findings;
   private final long hourAgoNanos;
   private final Consumer<Entry> visitor;
@@ -43,7 +45,7 @@ final class LogWalk {
   LogWalk(
       Root root,
       ObjectKeys keys,
-      StoreReader reader,
+      BlockingStore reader,
       Findings findings,
       long nowNanos,
       Consumer<Entry> visitor) {
@@ -55,7 +57,7 @@ final class LogWalk {
     this.hourAgoNanos = nowNanos - HOUR_NANOS;
   }
 
-  void walk() throws StoreUnreadable {
+  void walk() throws IOException {
     last = hashBelow(root.truncateSlot());
     for (Segment segment : root.segments()) {
       walk(segment);
@@ -89,7 +91,7 @@ final class LogWalk {
     return places;
   }
 
-  private void walk(Segment segment) throws StoreUnreadable {
+  private void walk(Segment segment) throws IOException {
     long slot = Math.max(segment.start(), root.truncateSlot());
     if (slot == segment.start()) {
       ChainHash reached = last;
@@ -187,7 +189,7 @@ final class LogWalk {
     }
   }
 
-  private void verifySeal(Sealed sealed) throws StoreUnreadable {
+  private void verifySeal(Sealed sealed) throws IOException {
     String key = keys.slot(sealed.epoch(), sealed.end());
     byte[] object = reader.get(key);
     if (object == null) {
@@ -209,7 +211,7 @@ final class LogWalk {
   }
 
   /** What a list shows besides: it may show less than there is, and proves nothing but presence. */
-  private void lookForOthers() throws StoreUnreadable {
+  private void lookForOthers() throws IOException {
     long orphans = 0;
     long leftovers = 0;
     long forgotten = 0;
@@ -246,7 +248,7 @@ final class LogWalk {
   }
 
   /** Slots behind the end are on their way, or never were acknowledged; unless they are too far. */
-  private void judgeHole(List<Long> behind) throws StoreUnreadable {
+  private void judgeHole(List<Long> behind) throws IOException {
     SnapshotPlace snapshot = root.snapshot();
     String key = keys.slot(root.epoch(), end);
     if (snapshot != null && snapshot.slot() >= end && end >= root.truncateSlot()) {
@@ -267,7 +269,7 @@ final class LogWalk {
         "objects behind slot " + end + ", where the log ends: on their way, or orphans");
   }
 
-  private boolean isEntry(long slot) throws StoreUnreadable {
+  private boolean isEntry(long slot) throws IOException {
     String key = keys.slot(root.epoch(), slot);
     byte[] object = reader.get(key);
     try {

@@ -5,11 +5,13 @@ package io.quorate.s3.inspect;
 import io.quorate.api.GroupId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
+import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.inspect.PrefixReport.Findings;
 import io.quorate.s3.layout.CorruptObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.Root;
 import io.quorate.s3.layout.Segment;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class PrefixInspector {
   private static final int ROUNDS_MAX = 3;
 
-  private final StoreReader reader;
+  private final BlockingStore reader;
   private final ObjectKeys keys;
   private final GroupId group;
 
-  private PrefixInspector(StoreReader reader, ObjectKeys keys, GroupId group) {
+  private PrefixInspector(BlockingStore reader, ObjectKeys keys, GroupId group) {
     this.reader = reader;
     this.keys = keys;
     this.group = group;
@@ -39,12 +41,13 @@ public final class PrefixInspector {
    *
    * @param prefix what all keys of the store begin with, as configured
    * @param nowNanos the time, since 1970: the last hour ends with it
-   * @throws StoreUnreadable the store did not answer; what was read proves nothing
+   * @throws IOException the store did not answer; what was read proves nothing
    */
   public static PrefixReport inspect(ObjectStore store, String prefix, GroupId group, long nowNanos)
-      throws StoreUnreadable {
+      throws IOException {
     ObjectKeys keys = new ObjectKeys(prefix, group);
-    PrefixInspector inspector = new PrefixInspector(new StoreReader(store), keys, group);
+    PrefixInspector inspector =
+        new PrefixInspector(BlockingStore.forInspection(store), keys, group);
     PrefixReport report = inspector.round(nowNanos);
     for (int round = 1; round < ROUNDS_MAX && inspector.isOutdated(report); round++) {
       report = inspector.round(nowNanos);
@@ -57,13 +60,13 @@ public final class PrefixInspector {
    *
    * @return descriptions of the damage. Objects that a running group deletes meanwhile count as
    *     missing
-   * @throws StoreUnreadable if the store does not answer
+   * @throws IOException if the store does not answer
    */
   public static List<String> readLog(
-      ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries)
-      throws StoreUnreadable {
+      ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries) throws IOException {
     ObjectKeys keys = new ObjectKeys(prefix, group);
-    PrefixInspector inspector = new PrefixInspector(new StoreReader(store), keys, group);
+    PrefixInspector inspector =
+        new PrefixInspector(BlockingStore.forInspection(store), keys, group);
     Findings findings = new Findings();
     try {
       Root root = inspector.root();
@@ -79,7 +82,7 @@ public final class PrefixInspector {
   }
 
   /** Damage may be nothing but a change that was made meanwhile. */
-  private boolean isOutdated(PrefixReport report) throws StoreUnreadable {
+  private boolean isOutdated(PrefixReport report) throws IOException {
     if (report.damage().isEmpty() || report.rootVersion() == 0) {
       return false;
     }
@@ -91,12 +94,12 @@ public final class PrefixInspector {
     }
   }
 
-  private @Nullable Root root() throws StoreUnreadable, CorruptObject {
+  private @Nullable Root root() throws IOException, CorruptObject {
     byte[] object = reader.get(keys.root());
     return object == null ? null : Root.decode(keys.root(), group, object);
   }
 
-  private PrefixReport round(long nowNanos) throws StoreUnreadable {
+  private PrefixReport round(long nowNanos) throws IOException {
     Findings findings = new Findings();
     Root root;
     try {
@@ -115,7 +118,7 @@ public final class PrefixInspector {
     return findings.report(root.version());
   }
 
-  private void noRoot(Findings findings) throws StoreUnreadable {
+  private void noRoot(Findings findings) throws IOException {
     findings.fact("root", "none");
     int others = reader.list(keys.log()).size() + reader.list(keys.snapshots()).size();
     if (others > 0) {

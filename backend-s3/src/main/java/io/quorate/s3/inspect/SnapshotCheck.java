@@ -4,6 +4,7 @@ package io.quorate.s3.inspect;
 
 import io.quorate.core.log.Checksums;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.inspect.PrefixReport.Findings;
 import io.quorate.s3.layout.CorruptObject;
 import io.quorate.s3.layout.ObjectKeys;
@@ -11,6 +12,7 @@ import io.quorate.s3.layout.Root;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPart;
 import io.quorate.s3.layout.SnapshotPlace;
+import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,38 +21,31 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotCheck {
   private final Root root;
   private final ObjectKeys keys;
-  private final StoreReader reader;
+  private final BlockingStore reader;
   private final Findings findings;
 
-  SnapshotCheck(Root root, ObjectKeys keys, StoreReader reader, Findings findings) {
+  SnapshotCheck(Root root, ObjectKeys keys, BlockingStore reader, Findings findings) {
     this.root = root;
     this.keys = keys;
     this.reader = reader;
     this.findings = findings;
   }
 
-  void check() throws StoreUnreadable {
+  void check() throws IOException {
     check("snapshot", root.snapshot());
     check("snapshot before", root.previousSnapshot());
     long unreferenced = 0;
     for (ObjectResult.Item item : reader.list(keys.snapshots())) {
       boolean named =
           keys.parse(item.key()) instanceof ObjectKeys.Named.SnapshotKey at
-              && (isOf(root.snapshot(), at) || isOf(root.previousSnapshot(), at));
+              && (at.belongsTo(root.snapshot()) || at.belongsTo(root.previousSnapshot()));
       unreferenced += named ? 0 : 1;
     }
     findings.note(
         unreferenced, "objects of snapshots that the root does not name: under way, or given up");
   }
 
-  private static boolean isOf(@Nullable SnapshotPlace place, ObjectKeys.Named.SnapshotKey at) {
-    return place != null
-        && place.slot() == at.slot()
-        && place.epoch() == at.epoch()
-        && place.nonce() == at.nonce();
-  }
-
-  private void check(String name, @Nullable SnapshotPlace place) throws StoreUnreadable {
+  private void check(String name, @Nullable SnapshotPlace place) throws IOException {
     if (place == null) {
       findings.fact(name, "none");
       return;
@@ -68,7 +63,7 @@ final class SnapshotCheck {
             .formatted(place.slot(), place.epoch(), place.sizeBytes(), verdict));
   }
 
-  private void verify(SnapshotPlace place) throws StoreUnreadable, CorruptObject {
+  private void verify(SnapshotPlace place) throws IOException, CorruptObject {
     String key = keys.manifest(place);
     SnapshotManifest manifest = SnapshotManifest.decode(key, root.group(), place, present(key));
     MessageDigest sum = Checksums.sha256();
@@ -88,7 +83,7 @@ final class SnapshotCheck {
     }
   }
 
-  private byte[] present(String key) throws StoreUnreadable, CorruptObject {
+  private byte[] present(String key) throws IOException, CorruptObject {
     byte[] object = reader.get(key);
     if (object == null) {
       throw new CorruptObject(key, "it is missing, and the root names its snapshot");

@@ -56,7 +56,15 @@ public final class ObjectKeys {
     record SlotKey(long epoch, long slot) implements Named {}
 
     /** An object of a snapshot. */
-    record SnapshotKey(long slot, long epoch, long nonce) implements Named {}
+    record SnapshotKey(long slot, long epoch, long nonce) implements Named {
+      /** Returns true if this key names the manifest or a part of that snapshot. */
+      public boolean belongsTo(@Nullable SnapshotPlace place) {
+        return place != null
+            && place.slot() == slot
+            && place.epoch() == epoch
+            && place.nonce() == nonce;
+      }
+    }
   }
 
   /** What all keys of the group begin with; ends with a slash. */

@@ -115,7 +115,7 @@ final class ProbeCalls {
     awaitTurn(requests);
     List<CompletableFuture<ObjectResult>> answers = new ArrayList<>();
     for (ObjectRequest request : requests) {
-      if (writes(request) && !(request instanceof ObjectRequest.Delete)) {
+      if (request.mutates() && !(request instanceof ObjectRequest.Delete)) {
         written.add(request.key());
       }
       CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
@@ -136,10 +136,6 @@ final class ProbeCalls {
     return results;
   }
 
-  private static boolean writes(ObjectRequest request) {
-    return !(request instanceof ObjectRequest.Get || request instanceof ObjectRequest.List);
-  }
-
   /** What is large has the time that is left. */
   private long timeoutNanos(ObjectRequest request) {
     boolean large = request instanceof ObjectRequest.Put put && put.bytes().length >= LARGE_BYTES;
@@ -153,7 +149,7 @@ final class ProbeCalls {
       return;
     }
     for (ObjectRequest request : requests) {
-      Long last = writes(request) ? lastWriteNanos.get(request.key()) : null;
+      Long last = request.mutates() ? lastWriteNanos.get(request.key()) : null;
       while (last != null && System.nanoTime() - last < spacingNanos) {
         LockSupport.parkNanos(spacingNanos - (System.nanoTime() - last));
       }
@@ -170,7 +166,7 @@ final class ProbeCalls {
     for (int i = 0; i < requests.size() && !race; i++) {
       tooSoon |=
           results.get(i) instanceof ObjectResult.Throttled
-              && writes(requests.get(i))
+              && requests.get(i).mutates()
               && lastWriteNanos.containsKey(requests.get(i).key());
     }
     if (tooSoon) {
@@ -178,7 +174,7 @@ final class ProbeCalls {
     }
     long nowNanos = System.nanoTime();
     for (ObjectRequest request : requests) {
-      if (writes(request)) {
+      if (request.mutates()) {
         lastWriteNanos.put(request.key(), nowNanos);
       }
     }
@@ -195,7 +191,7 @@ final class ProbeCalls {
   /** Tries until the store answers clearly; for requests that do no harm when repeated. */
   ObjectResult clear(ObjectRequest request) throws NoAnswer {
     ObjectResult result = attempt(request);
-    for (int attempt = 1; attempt < ATTEMPTS_MAX && isUnclear(result); attempt++) {
+    for (int attempt = 1; attempt < ATTEMPTS_MAX && result.isTransient(); attempt++) {
       result = attempt(request);
     }
     requireSettled(result);
@@ -212,7 +208,7 @@ final class ProbeCalls {
   }
 
   private static void requireSettled(ObjectResult result) throws NoAnswer {
-    if (isUnclear(result) || result instanceof ObjectResult.Refused) {
+    if (result.isTransient() || result instanceof ObjectResult.Refused) {
       throw new NoAnswer(result);
     }
   }
@@ -231,22 +227,6 @@ final class ProbeCalls {
     Broken(String message) {
       super(message);
     }
-  }
-
-  static boolean isUnclear(ObjectResult result) {
-    return switch (result) {
-      case ObjectResult.Unclear unclear -> true;
-      case ObjectResult.Throttled throttled -> true;
-      case ObjectResult.Conflict conflict -> true;
-      case ObjectResult.Stored stored -> false;
-      case ObjectResult.Deleted deleted -> false;
-      case ObjectResult.Found found -> false;
-      case ObjectResult.Unchanged unchanged -> false;
-      case ObjectResult.Absent absent -> false;
-      case ObjectResult.PreconditionFailed failed -> false;
-      case ObjectResult.Refused refused -> false;
-      case ObjectResult.Listed listed -> false;
-    };
   }
 
   /** An answer, for people. */

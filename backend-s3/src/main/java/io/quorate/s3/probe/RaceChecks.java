@@ -141,7 +141,7 @@ final class RaceChecks {
       for (ObjectResult result : results) {
         requireWhole(result, before, new Found(write.bytes(), after.etag()));
       }
-      if (ProbeCalls.isUnclear(results.get(options.writers() / 4))) {
+      if (results.get(options.writers() / 4).isTransient()) {
         // It may yet be executed: later rounds are run elsewhere.
         String fresh = calls.key("race-read-again-" + tally.rounds);
         calls.settled(new Put(fresh, ProbeCalls.bytes("before")));

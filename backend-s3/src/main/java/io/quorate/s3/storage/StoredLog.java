@@ -15,7 +15,6 @@ import io.quorate.s3.backup.RestoredRoot;
 import io.quorate.s3.folder.FolderStore;
 import io.quorate.s3.inspect.PrefixInspector;
 import io.quorate.s3.inspect.PrefixReport;
-import io.quorate.s3.inspect.StoreUnreadable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -70,7 +69,7 @@ public final class StoredLog implements SharedLog {
       PrefixReport report = PrefixInspector.inspect(store, prefix, group, nowNanos);
       return new Inspection(
           report.facts(), report.notes(), report.damage(), report.createdLastHour());
-    } catch (StoreUnreadable | IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }
@@ -79,7 +78,7 @@ public final class StoredLog implements SharedLog {
   public List<String> read(GroupId group, Consumer<Entry> entries) {
     try (ObjectStore store = open()) {
       return PrefixInspector.readLog(store, prefix, group, entries);
-    } catch (StoreUnreadable | IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }

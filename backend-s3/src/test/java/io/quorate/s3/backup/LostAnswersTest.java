@@ -13,6 +13,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -57,7 +58,9 @@ public final class LostAnswersTest {
 
   private List<String> keys() throws IOException {
     clearInterrupt();
-    return new ObjectCalls(bucket.open()).list("");
+    return BlockingStore.forBackups(bucket.open()).list("").stream()
+        .map(item -> item.key())
+        .toList();
   }
 
   @Test
@@ -106,7 +109,8 @@ public final class LostAnswersTest {
 
   @Test
   void onlyAManifestMakesABackup() throws IOException {
-    new ObjectCalls(bucket.open()).put("monday/", new byte[0]); // a console's directory marker
+    BlockingStore.forBackups(bucket.open())
+        .put("monday/", new byte[0]); // a console's directory marker
 
     assertThat(backups.list()).containsEntry("monday", false);
   }

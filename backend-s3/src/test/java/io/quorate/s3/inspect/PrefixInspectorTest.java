@@ -132,12 +132,12 @@ class PrefixInspectorTest {
     return place;
   }
 
-  private PrefixReport inspect() throws StoreUnreadable {
+  private PrefixReport inspect() throws IOException {
     return PrefixInspector.inspect(store, "base", NAME, NOW);
   }
 
   @Test
-  void aWholeGroupIsDescribed() throws StoreUnreadable {
+  void aWholeGroupIsDescribed() throws IOException {
     PrefixReport report = inspect();
     assertThat(report.damage()).isEmpty();
     assertThat(report.notes()).isEmpty();
@@ -155,7 +155,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aFlippedBitOfAnEntryIsDamage() throws StoreUnreadable {
+  void aFlippedBitOfAnEntryIsDamage() throws IOException {
     flip(KEYS.slot(1, 2));
     assertThat(inspect().damage())
         .singleElement()
@@ -163,7 +163,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aMissingSlotOfAnEndedEpochIsDamage() throws StoreUnreadable {
+  void aMissingSlotOfAnEndedEpochIsDamage() throws IOException {
     delete(KEYS.slot(1, 3));
     assertThat(inspect().damage())
         .singleElement()
@@ -171,7 +171,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aMissingSealIsDamage() throws StoreUnreadable {
+  void aMissingSealIsDamage() throws IOException {
     delete(KEYS.slot(1, 5));
     assertThat(inspect().damage())
         .singleElement()
@@ -179,7 +179,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void anEntryThatDoesNotLinkIsDamage() throws StoreUnreadable {
+  void anEntryThatDoesNotLinkIsDamage() throws IOException {
     last = new ChainHash(9, 9);
     entry(2, 8, NOW);
     assertThat(inspect().damage())
@@ -188,7 +188,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void anOrphanIsNoDamage() throws StoreUnreadable {
+  void anOrphanIsNoDamage() throws IOException {
     entry(1, 7, NOW - 2 * HOUR_NANOS);
     PrefixReport report = inspect();
     assertThat(report.damage()).isEmpty();
@@ -196,7 +196,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aHoleWithinTheWindowIsNoDamageAndOneThatIsTooOldIs() throws StoreUnreadable {
+  void aHoleWithinTheWindowIsNoDamageAndOneThatIsTooOldIs() throws IOException {
     entry(2, 10, NOW);
     PrefixReport underWay = inspect();
     assertThat(underWay.damage()).isEmpty();
@@ -208,7 +208,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aDamagedPartOfASnapshotIsDamage() throws StoreUnreadable {
+  void aDamagedPartOfASnapshotIsDamage() throws IOException {
     SnapshotPlace place = Objects.requireNonNull(root().snapshot());
     flip(KEYS.part(place, 0));
     assertThat(inspect().damage())
@@ -217,7 +217,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aSnapshotThatNothingNamesIsToldOf() throws StoreUnreadable {
+  void aSnapshotThatNothingNamesIsToldOf() throws IOException {
     put(KEYS.snapshots() + new SnapshotPlace(2, 1, 5, last, 0, 1).folder() + "/manifest", STATE);
     PrefixReport report = inspect();
     assertThat(report.damage()).isEmpty();
@@ -225,13 +225,13 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void objectsOfALaterEpochMeanThatTheRootWentBack() throws StoreUnreadable {
+  void objectsOfALaterEpochMeanThatTheRootWentBack() throws IOException {
     entry(3, 9, NOW);
     assertThat(inspect().damage()).singleElement().asString().contains("the root went back");
   }
 
   @Test
-  void objectsWithoutARootAreDamageAndNothingIsNot() throws StoreUnreadable {
+  void objectsWithoutARootAreDamageAndNothingIsNot() throws IOException {
     delete(KEYS.root());
     assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
     PrefixReport nothing = PrefixInspector.inspect(store, "elsewhere", NAME, NOW);
@@ -240,7 +240,7 @@ class PrefixInspectorTest {
   }
 
   @Test
-  void aDamagedRootIsDamage() throws StoreUnreadable {
+  void aDamagedRootIsDamage() throws IOException {
     flip(KEYS.root());
     assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
   }

@@ -19,7 +19,7 @@ public final class ObjectCounters {
   /** Counts one request and how it ended. */
   public void count(ObjectRequest request, ObjectResult result) {
     add(kind(request) + "." + outcome(result), 1);
-    long up = bytesUp(request);
+    long up = request.bytes().length;
     if (up > 0) {
       add("bytes.up", up);
     }
@@ -66,16 +66,5 @@ public final class ObjectCounters {
 
   private void add(String name, long amount) {
     counts.computeIfAbsent(name, unused -> new LongAdder()).add(amount);
-  }
-
-  private static long bytesUp(ObjectRequest request) {
-    return switch (request) {
-      case ObjectRequest.Create create -> create.bytes().length;
-      case ObjectRequest.Replace replace -> replace.bytes().length;
-      case ObjectRequest.Put put -> put.bytes().length;
-      case ObjectRequest.Get get -> 0;
-      case ObjectRequest.Delete delete -> 0;
-      case ObjectRequest.List list -> 0;
-    };
   }
 }

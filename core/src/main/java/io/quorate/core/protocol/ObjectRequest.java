@@ -16,6 +16,16 @@ public sealed interface ObjectRequest {
   /** The key, or for a list the prefix of the keys. */
   String key();
 
+  /** Returns the content to store, or an empty array if this request stores nothing. */
+  default byte[] bytes() {
+    return new byte[0];
+  }
+
+  /** Returns true if this request may change the store. */
+  default boolean mutates() {
+    return !(this instanceof Get || this instanceof List);
+  }
+
   /**
    * Reads an object whole.
    *

@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** How an attempt at an {@link ObjectRequest} ended, as far as anybody can know. */
 public sealed interface ObjectResult {
+  /** Returns true if the attempt failed for a reason that may not affect the next one. */
+  default boolean isTransient() {
+    return this instanceof Unclear || this instanceof Throttled || this instanceof Conflict;
+  }
 
   /** A write was executed, between the sending of the request and now. */
   record Stored(String etag) implements ObjectResult {}

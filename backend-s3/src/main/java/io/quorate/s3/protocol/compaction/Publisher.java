@@ -8,7 +8,6 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.Root;
 import io.quorate.s3.layout.Segment;
@@ -220,28 +219,14 @@ public final class Publisher implements Replacement.Author {
     }
     SnapshotPlace unreferenced = before.previousSnapshot();
     if (unreferenced != null) {
-      deleteFolder(unreferenced, null, now, out);
+      deleteFolder(unreferenced, now, out);
     }
     begin(out);
   }
 
-  private void deleteFolder(
-      SnapshotPlace place, @Nullable String continuation, Now now, Effects out) {
-    requests.untilAnswered(
-        new ObjectRequest.List(site.keys().snapshots() + place.folder() + "/", continuation),
-        () -> !stopped,
-        (result, sentNanos, then, effects) -> {
-          if (result instanceof ObjectResult.Listed listed) {
-            for (ObjectResult.Item item : listed.items()) {
-              deletions.add(item.key(), then, effects);
-            }
-            if (listed.continuation() != null) {
-              deleteFolder(place, listed.continuation(), then, effects);
-            }
-          }
-        },
-        now,
-        out);
+  private void deleteFolder(SnapshotPlace place, Now now, Effects out) {
+    String prefix = site.keys().snapshots() + place.folder() + "/";
+    requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, deletions::add, now, out);
   }
 
   @Override

@@ -15,7 +15,6 @@ import io.quorate.s3.layout.StoredObject;
 import io.quorate.s3.protocol.store.Requests;
 import io.quorate.s3.protocol.store.RootView;
 import io.quorate.s3.protocol.store.Site;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what nothing refers to any more: orphans and seals beyond the end of an epoch, what earlier
@@ -56,27 +55,13 @@ final class Sweeper {
     if (now.monotonicNanos() >= nextNanos && deletions.idle()) {
       nextNanos = now.monotonicNanos() + interval;
       looks = 0;
-      list(site.keys().log(), null, now, out);
-      list(site.keys().snapshots(), null, now, out);
+      list(site.keys().log(), now, out);
+      list(site.keys().snapshots(), now, out);
     }
   }
 
-  private void list(String prefix, @Nullable String continuation, Now now, Effects out) {
-    requests.untilAnswered(
-        new ObjectRequest.List(prefix, continuation),
-        () -> !stopped,
-        (result, sentNanos, then, effects) -> {
-          if (result instanceof ObjectResult.Listed listed) {
-            for (ObjectResult.Item item : listed.items()) {
-              sweep(item.key(), then, effects);
-            }
-            if (listed.continuation() != null) {
-              list(prefix, listed.continuation(), then, effects);
-            }
-          }
-        },
-        now,
-        out);
+  private void list(String prefix, Now now, Effects out) {
+    requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, this::sweep, now, out);
   }
 
   private void sweep(String key, Now now, Effects out) {
@@ -98,15 +83,8 @@ final class Sweeper {
     SnapshotPlace newest = root.snapshot();
     return newest != null
         && key.slot() < newest.slot()
-        && !isOf(newest, key)
-        && !isOf(root.previousSnapshot(), key);
-  }
-
-  private static boolean isOf(@Nullable SnapshotPlace place, ObjectKeys.Named.SnapshotKey key) {
-    return place != null
-        && place.slot() == key.slot()
-        && place.epoch() == key.epoch()
-        && place.nonce() == key.nonce();
+        && !key.belongsTo(newest)
+        && !key.belongsTo(root.previousSnapshot());
   }
 
   private void sweepSlot(String key, ObjectKeys.Named.SlotKey at, Now now, Effects out) {

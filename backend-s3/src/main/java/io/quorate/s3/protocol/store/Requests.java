@@ -120,6 +120,27 @@ public final class Requests {
     repeat(request, 1, 1, wanted, failure, answer, now, out);
   }
 
+  /** Receives one key of a listing. */
+  public interface KeyVisitor {
+    void on(String key, Now now, Effects out);
+  }
+
+  /** Visits all keys with a prefix, page by page, for as long as they are wanted. */
+  public void list(
+      ObjectRequest.List page, BooleanSupplier wanted, KeyVisitor visitor, Now now, Effects out) {
+    Answer answer =
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Listed listed) {
+            listed.items().forEach(item -> visitor.on(item.key(), then, effects));
+            if (listed.continuation() != null) {
+              var next = new ObjectRequest.List(page.key(), listed.continuation());
+              list(next, wanted, visitor, then, effects);
+            }
+          }
+        };
+    untilAnswered(page, wanted, answer, now, out);
+  }
+
   private void repeat(
       ObjectRequest request,
       int attempt,
@@ -171,19 +192,7 @@ public final class Requests {
 
   /** Whether the answer says what is, or what was done. */
   public static boolean isDefinite(ObjectResult result) {
-    return switch (result) {
-      case ObjectResult.Stored stored -> true;
-      case ObjectResult.Deleted deleted -> true;
-      case ObjectResult.Found found -> true;
-      case ObjectResult.Unchanged unchanged -> true;
-      case ObjectResult.Absent absent -> true;
-      case ObjectResult.Listed listed -> true;
-      case ObjectResult.PreconditionFailed failed -> true;
-      case ObjectResult.Conflict conflict -> false;
-      case ObjectResult.Throttled throttled -> false;
-      case ObjectResult.Unclear unclear -> false;
-      case ObjectResult.Refused refused -> false;
-    };
+    return !result.isTransient() && !(result instanceof ObjectResult.Refused);
   }
 
   /** Hands an answer to whom it is for. */
@@ -196,9 +205,7 @@ public final class Requests {
     if (isDefinite(result)) {
       paceNanos = Math.max(now.monotonicNanos() - done.sentNanos, paceNanos / 2);
     }
-    boolean read =
-        done.request instanceof ObjectRequest.Get || done.request instanceof ObjectRequest.List;
-    (read ? reads : writes).on(result, now.monotonicNanos());
+    (done.request.mutates() ? writes : reads).on(result, now.monotonicNanos());
     noteTrouble(done.request, result, out);
     done.answer.on(result, done.sentNanos, now, out);
   }

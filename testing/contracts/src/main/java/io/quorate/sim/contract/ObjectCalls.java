@@ -87,19 +87,7 @@ final class ObjectCalls {
 
   /** Whether the answer tells what happened. */
   static boolean isClear(ObjectResult result) {
-    return switch (result) {
-      case ObjectResult.Unclear unclear -> false;
-      case ObjectResult.Throttled throttled -> false;
-      case ObjectResult.Conflict conflict -> false;
-      case ObjectResult.Stored stored -> true;
-      case ObjectResult.Deleted deleted -> true;
-      case ObjectResult.Found found -> true;
-      case ObjectResult.Unchanged unchanged -> true;
-      case ObjectResult.Absent absent -> true;
-      case ObjectResult.PreconditionFailed failed -> true;
-      case ObjectResult.Refused refused -> true;
-      case ObjectResult.Listed listed -> true;
-    };
+    return !result.isTransient();
   }
 
   /** The object, which must be there. */

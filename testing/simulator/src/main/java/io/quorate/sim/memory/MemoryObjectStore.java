@@ -87,15 +87,7 @@ public final class MemoryObjectStore implements ObjectStore {
     }
   }
 
-  private static final class Stored {
-    private final byte[] bytes;
-    private final String etag;
-
-    private Stored(byte[] bytes, String etag) {
-      this.bytes = bytes;
-      this.etag = etag;
-    }
-  }
+  private record Stored(byte[] bytes, String etag) {}
 
   private final Bucket bucket;
   private final ObjectCounters counters = new ObjectCounters();
@@ -110,20 +102,9 @@ public final class MemoryObjectStore implements ObjectStore {
     ObjectResult result =
         closed
             ? new ObjectResult.Unclear("the store was closed")
-            : bucket.execute(request, etag(request));
+            : bucket.execute(request, request.mutates() ? Checksums.etag(request.bytes()) : "");
     counters.count(request, result);
     listener.onDone(result);
-  }
-
-  private static String etag(ObjectRequest request) {
-    return switch (request) {
-      case ObjectRequest.Create create -> Checksums.etag(create.bytes());
-      case ObjectRequest.Replace replace -> Checksums.etag(replace.bytes());
-      case ObjectRequest.Put put -> Checksums.etag(put.bytes());
-      case ObjectRequest.Get get -> "";
-      case ObjectRequest.Delete delete -> "";
-      case ObjectRequest.List list -> "";
-    };
   }
 
   @Override

@@ -17,18 +17,7 @@ public record Execution(
 
   /** Whether it took effect. */
   public boolean changed() {
-    return switch (result) {
-      case ObjectResult.Stored stored -> true;
-      case ObjectResult.Deleted deleted -> before != null;
-      case ObjectResult.Found found -> false;
-      case ObjectResult.Unchanged unchanged -> false;
-      case ObjectResult.Absent absent -> false;
-      case ObjectResult.PreconditionFailed failed -> false;
-      case ObjectResult.Conflict conflict -> false;
-      case ObjectResult.Throttled throttled -> false;
-      case ObjectResult.Unclear unclear -> false;
-      case ObjectResult.Refused refused -> false;
-      case ObjectResult.Listed listed -> false;
-    };
+    return result instanceof ObjectResult.Stored
+        || (result instanceof ObjectResult.Deleted && before != null);
   }
 }

@@ -12,7 +12,6 @@ import java.util.Arrays;
 
 /** One request on its way: sent by one incarnation of a replica, executed and answered later. */
 public final class SimRequest {
-  private static final byte[] NOTHING = {};
 
   private final long id;
   private final NodeId node;
@@ -61,14 +60,7 @@ public final class SimRequest {
 
   /** The bytes to be stored; empty if none are. */
   public byte[] bytes() {
-    return switch (request) {
-      case ObjectRequest.Create create -> create.bytes();
-      case ObjectRequest.Replace replace -> replace.bytes();
-      case ObjectRequest.Put put -> put.bytes();
-      case ObjectRequest.Get get -> NOTHING;
-      case ObjectRequest.Delete delete -> NOTHING;
-      case ObjectRequest.List list -> NOTHING;
-    };
+    return request.bytes();
   }
 
   /** The word for what is asked, as scripts and counters have it. */
@@ -78,14 +70,7 @@ public final class SimRequest {
 
   /** Whether it may change what is stored. */
   public boolean mutates() {
-    return switch (request) {
-      case ObjectRequest.Create create -> true;
-      case ObjectRequest.Replace replace -> true;
-      case ObjectRequest.Put put -> true;
-      case ObjectRequest.Delete delete -> true;
-      case ObjectRequest.Get get -> false;
-      case ObjectRequest.List list -> false;
-    };
+    return request.mutates();
   }
 
   /** Whether it was executed. */
