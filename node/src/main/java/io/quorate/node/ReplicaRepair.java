@@ -207,17 +207,7 @@ public final class ReplicaRepair {
             hex.toHexDigits(header.epoch()),
             config.node().value(),
             hex.formatHex(snapshot.sha256(), 0, Long.BYTES));
-    SnapshotRef draft =
-        new SnapshotRef(
-            id,
-            header.slot(),
-            header.epoch(),
-            header.hash(),
-            header.lastIndex(),
-            header.timeFloorNanos(),
-            header.configuration(),
-            snapshot.sizeBytes(),
-            snapshot.sha256());
+    SnapshotRef draft = header.draft(id).completed(snapshot.sizeBytes(), snapshot.sha256());
     CheckedContent content =
         new CheckedContent(
             "the snapshot", snapshot, snapshot.sizeBytes(), snapshot.sha256(), progress);

@@ -5,6 +5,7 @@ package io.quorate.s3.backup;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.s3.attempt.BlockingStore;
@@ -206,14 +207,12 @@ public final class BucketBackups implements BackupStore {
   }
 
   /** The parts one after the other; the next one is on its way. */
-  private final class Joined extends InputStream {
+  private final class Joined extends BlockInputStream {
     private final String name;
     private final String attempt;
     private final int parts;
     private BlockingStore.@Nullable Pending ahead;
     private int next;
-    private byte[] part = {};
-    private int at;
 
     Joined(String name, String attempt, int parts) {
       this.name = name;
@@ -225,42 +224,20 @@ public final class BucketBackups implements BackupStore {
       return new ObjectRequest.Get(base + name + part(attempt, number), null);
     }
 
-    private boolean fill() throws IOException {
-      while (at == part.length) {
-        if (next == parts) {
-          return false;
-        }
-        BlockingStore.Pending begun = ahead == null ? calls.begin(get(next)) : ahead;
-        ObjectResult result = calls.finish(begun);
-        ahead = next + 1 < parts ? calls.begin(get(next + 1)) : null;
-        if (!(result instanceof ObjectResult.Found found)) {
-          throw new DamagedBackup(
-              describe(name), "part " + (next + 1) + " of " + parts + " is missing");
-        }
-        part = found.bytes();
-        at = 0;
-        next++;
-      }
-      return true;
-    }
-
     @Override
-    public int read() throws IOException {
-      return fill() ? part[at++] & 0xFF : -1;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (length == 0) {
-        return 0;
+    protected byte @Nullable [] nextBlock() throws IOException {
+      if (next == parts) {
+        return null;
       }
-      if (!fill()) {
-        return -1;
+      BlockingStore.Pending begun = ahead == null ? calls.begin(get(next)) : ahead;
+      ObjectResult result = calls.finish(begun);
+      ahead = next + 1 < parts ? calls.begin(get(next + 1)) : null;
+      if (!(result instanceof ObjectResult.Found found)) {
+        throw new DamagedBackup(
+            describe(name), "part " + (next + 1) + " of " + parts + " is missing");
       }
-      int count = Math.min(length, part.length - at);
-      System.arraycopy(part, at, bytes, offset, count);
-      at += count;
-      return count;
+      next++;
+      return found.bytes();
     }
   }
 }

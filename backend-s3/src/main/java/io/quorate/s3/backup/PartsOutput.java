@@ -30,6 +30,7 @@ final class PartsOutput extends OutputStream {
   private byte[] part = {};
   private int filled;
   private int parts;
+  private long sizeBytes;
 
   PartsOutput(BlockingStore calls, int partBytes, Maker maker) {
     this.calls = calls;
@@ -42,6 +43,10 @@ final class PartsOutput extends OutputStream {
     return parts;
   }
 
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
   @Override
   public void write(int value) throws IOException {
     write(new byte[] {(byte) value}, 0, 1);
@@ -49,6 +54,7 @@ final class PartsOutput extends OutputStream {
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
+    sizeBytes += length;
     int from = offset;
     int left = length;
     while (left > 0) {

@@ -116,21 +116,11 @@ public final class RestoredRoot {
 
   private static SnapshotRef write(GroupSeed seed, PartsOutput parts) throws IOException {
     MessageDigest sum = Checksums.sha256();
-    Counted counted = new Counted(new DigestOutputStream(parts, sum));
-    try (counted) {
-      seed.state().writeTo(counted);
+    try (OutputStream out = new DigestOutputStream(parts, sum)) {
+      seed.state().writeTo(out);
     }
     SnapshotRef draft = seed.snapshot();
-    return new SnapshotRef(
-        draft.id(),
-        draft.slot(),
-        draft.epoch(),
-        draft.hash(),
-        draft.lastIndex(),
-        draft.timeFloorNanos(),
-        draft.configuration(),
-        counted.bytes,
-        sum.digest());
+    return draft.completed(parts.sizeBytes(), sum.digest());
   }
 
   /** What is left, a leader finds later. */
@@ -141,31 +131,5 @@ public final class RestoredRoot {
         calls.delete(keys.part(place, part));
       }
     });
-  }
-
-  private static final class Counted extends OutputStream {
-    private final OutputStream out;
-    private long bytes;
-
-    Counted(OutputStream out) {
-      this.out = out;
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-      out.write(value);
-      bytes++;
-    }
-
-    @Override
-    public void write(byte[] from, int offset, int length) throws IOException {
-      out.write(from, offset, length);
-      bytes += length;
-    }
-
-    @Override
-    public void close() throws IOException {
-      out.close();
-    }
   }
 }

@@ -159,12 +159,8 @@ public final class ObjectFiles {
    */
   List<Place> walk(List<String> folders, List<String> after, int countMax) throws IOException {
     List<Place> found = new ArrayList<>();
-    Path start = objects;
-    for (String name : folders) {
-      start = start.resolve(name);
-    }
     List<String> inside = after.isEmpty() ? after : after.subList(folders.size(), after.size());
-    walk(start, new ArrayList<>(folders), inside, countMax + 1, found);
+    walk(path(folders), new ArrayList<>(folders), inside, countMax + 1, found);
     return found;
   }
 
@@ -227,14 +223,14 @@ public final class ObjectFiles {
     return parent;
   }
 
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+  /** Syncs a file or a directory. */
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       force(channel);
     }
   }
 
-  /** Syncs a file or a folder. */
-  public static void force(FileChannel channel) throws SyncFailed {
+  private static void force(FileChannel channel) throws SyncFailed {
     try {
       channel.force(true);
     } catch (IOException e) {

@@ -49,16 +49,7 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
 
   /** What {@link SnapshotStore#save} wants as a draft: everything but size and sum. */
   public SnapshotRef draft(String id) {
-    return new SnapshotRef(
-        id,
-        header.slot(),
-        header.epoch(),
-        header.hash(),
-        header.lastIndex(),
-        header.timeFloorNanos(),
-        header.configuration(),
-        0,
-        new byte[0]);
+    return header.draft(id);
   }
 
   /**

@@ -34,6 +34,12 @@ public record SnapshotRef(
     return new LogBase(slot, epoch, hash);
   }
 
+  /** Returns this snapshot with the length and the hash of its finished stream. */
+  public SnapshotRef completed(long sizeBytes, byte[] sha256) {
+    return new SnapshotRef(
+        id, slot, epoch, hash, lastIndex, timeFloorNanos, configuration, sizeBytes, sha256);
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof SnapshotRef that

@@ -34,20 +34,12 @@ public record RestoredStart(GroupId group, long restore, long floor) {
   public SnapshotRef draft(SnapshotHeader backup) {
     SnapshotHeader header = header(backup);
     HexFormat hex = HexFormat.of();
-    return new SnapshotRef(
+    return header.draft(
         hex.toHexDigits(header.slot())
             + "-"
             + hex.toHexDigits(header.epoch())
             + "-restored-"
-            + Long.toHexString(restore),
-        header.slot(),
-        header.epoch(),
-        header.hash(),
-        header.lastIndex(),
-        header.timeFloorNanos(),
-        header.configuration(),
-        0,
-        new byte[0]);
+            + Long.toHexString(restore));
   }
 
   /** Converts the content of a backup into the new group's first snapshot. */

@@ -80,4 +80,10 @@ public record SnapshotHeader(
   public String toString() {
     return "snapshot of " + group + " at slot " + slot + " by " + stateMachine + " " + version;
   }
+
+  /** Returns a reference to this snapshot that still lacks the length and hash of its stream. */
+  public SnapshotRef draft(String id) {
+    return new SnapshotRef(
+        id, slot, epoch, hash, lastIndex, timeFloorNanos, configuration, 0, new byte[0]);
+  }
 }

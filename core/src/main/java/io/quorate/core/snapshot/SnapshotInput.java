@@ -130,62 +130,29 @@ public final class SnapshotInput {
   }
 
   /** One section; checks each block before it gives any of it. */
-  private final class Section extends InputStream {
+  private final class Section extends BlockInputStream {
     private final CRC32C crc = new CRC32C();
-    private byte[] block = {};
-    private int next;
     private long total;
     private boolean ended;
-
-    @Override
-    public int read() throws IOException {
-      return fill() ? block[next++] & 0xFF : -1;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (length == 0) {
-        return 0;
-      }
-      if (!fill()) {
-        return -1;
-      }
-      int part = Math.min(length, block.length - next);
-      System.arraycopy(block, next, bytes, offset, part);
-      next += part;
-      return part;
-    }
-
-    @Override
-    public int available() {
-      return block.length - next;
-    }
 
     /** Reads on to the end of the section, checking it; the stream below stays open. */
     @Override
     public void close() throws IOException {
-      while (!ended) {
-        next = block.length;
-        fill();
-      }
-      next = block.length;
+      drain();
       open = null;
     }
 
-    private boolean fill() throws IOException {
-      if (next < block.length) {
-        return true;
-      }
+    @Override
+    protected byte @Nullable [] nextBlock() throws IOException {
       if (ended) {
-        return false;
+        return null;
       }
       byte[] start = exactly(8);
       int length = Bytes.getInt(start, 0);
       if (length < 0 || length > SnapshotOutput.BLOCK_BYTES_MAX) {
         throw new CorruptSnapshot("block of " + length + " bytes in section " + sections);
       }
-      block = exactly(length);
-      next = 0;
+      byte[] block = exactly(length);
       crc.update(block);
       if ((int) crc.getValue() != Bytes.getInt(start, 4)) {
         throw new CorruptSnapshot(
@@ -198,7 +165,7 @@ public final class SnapshotInput {
           throw new CorruptSnapshot("length of section " + sections + " does not match");
         }
       }
-      return !ended;
+      return block;
     }
   }
 }

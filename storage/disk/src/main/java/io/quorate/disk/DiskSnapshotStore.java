@@ -92,13 +92,15 @@ public final class DiskSnapshotStore implements SnapshotStore {
   @Override
   public synchronized List<SnapshotRef> found() {
     requireOpen();
-    if (complete != null) {
-      return list();
-    }
+    return complete != null ? list() : scan(/* verify= */ false);
+  }
+
+  /** Lists the complete files in ascending order, without those that turn out to be damaged. */
+  private List<SnapshotRef> scan(boolean verify) {
     List<SnapshotRef> found = new ArrayList<>();
     try {
       for (Path path : files(COMPLETE)) {
-        SnapshotRef ref = described(path);
+        SnapshotRef ref = verify ? verified(path) : described(path);
         if (ref != null) {
           found.add(ref);
         }
@@ -123,7 +125,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     try (SnapshotWriter writer = SnapshotWriter.begin(temporary)) {
       content.writeTo(writer);
       long sizeBytes = writer.position();
-      SnapshotRef ref = completed(draft, sizeBytes, writer.finish());
+      SnapshotRef ref = draft.completed(sizeBytes, writer.finish());
       synchronized (this) {
         writer.publish(ref, path(ref, COMPLETE));
         add(ref);
@@ -140,19 +142,6 @@ public final class DiskSnapshotStore implements SnapshotStore {
         deleteQuietly(temporary);
       }
     }
-  }
-
-  private static SnapshotRef completed(SnapshotRef draft, long sizeBytes, byte[] sha256) {
-    return new SnapshotRef(
-        draft.id(),
-        draft.slot(),
-        draft.epoch(),
-        draft.hash(),
-        draft.lastIndex(),
-        draft.timeFloorNanos(),
-        draft.configuration(),
-        sizeBytes,
-        sha256);
   }
 
   @Override
@@ -341,18 +330,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     requireOpen();
     List<SnapshotRef> known = complete;
     if (known == null) {
-      known = new ArrayList<>();
-      try {
-        for (Path path : files(COMPLETE)) {
-          SnapshotRef ref = verified(path);
-          if (ref != null) {
-            known.add(ref);
-          }
-        }
-      } catch (IOException e) {
-        throw DataDirectory.cannotUse(directory, "read the snapshots", e);
-      }
-      known.sort(ORDER);
+      known = scan(/* verify= */ true);
       complete = known;
       proven.clear();
     }

@@ -95,7 +95,8 @@ public final class DiskStorage implements AutoCloseable {
 
   /** Returns the file with the hashes of the latest results. */
   public SmallFile results() {
-    return new ResultsFile(directory.results());
+    // It is replaced every second, has a checksum, and losing it only weakens the replay check.
+    return new AtomicFile(directory.results(), /* sync= */ false);
   }
 
   /** Durably deletes the file of {@link #results}, if it exists. */
@@ -110,7 +111,7 @@ public final class DiskStorage implements AutoCloseable {
 
   /** What the replica remembers of its group. */
   public SmallFile members() {
-    return new MembersFile(directory.members());
+    return new AtomicFile(directory.members(), /* sync= */ true);
   }
 
   /** The log and the hard state. */

@@ -4,27 +4,26 @@ package io.quorate.disk;
 
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.snapshot.BlockInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stream of a snapshot: checks each block before it hands out a byte of it, and the hash of the
  * whole at the end. Goes on while the file is deleted beside it.
  */
-final class SnapshotReader extends InputStream {
+final class SnapshotReader extends BlockInputStream {
   private final Path path;
   private final RandomAccessFile file;
   private final SnapshotRef snapshot;
   private final Runnable onEnd;
   private final Consumer<IOException> onDamage;
   private final MessageDigest digest = Checksums.sha256();
-  private byte[] block = new byte[0];
-  private int at;
   private long nextBlock;
   private boolean ended;
 
@@ -38,33 +37,18 @@ final class SnapshotReader extends InputStream {
   }
 
   @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-  }
-
-  @Override
-  public int read(byte[] into, int offset, int length) throws IOException {
-    if (length == 0) {
-      return 0;
-    }
+  protected byte @Nullable [] nextBlock() throws IOException {
     try {
-      if (at == block.length && !nextBlock()) {
-        return -1;
-      }
+      return readBlock();
     } catch (SnapshotFile.DamagedSnapshot e) {
       onDamage.accept(e);
       throw e;
     }
-    int count = Math.min(length, block.length - at);
-    System.arraycopy(block, at, into, offset, count);
-    at += count;
-    return count;
   }
 
-  private boolean nextBlock() throws IOException {
+  private byte @Nullable [] readBlock() throws IOException {
     if (ended) {
-      return false;
+      return null;
     }
     if (nextBlock == SnapshotFile.blocksOf(snapshot.sizeBytes())) {
       if (!Arrays.equals(digest.digest(), snapshot.sha256())) {
@@ -72,13 +56,12 @@ final class SnapshotReader extends InputStream {
       }
       ended = true;
       onEnd.run();
-      return false;
+      return null;
     }
-    block = SnapshotFile.readBlock(file, path, nextBlock, snapshot.sizeBytes());
-    at = 0;
+    byte[] block = SnapshotFile.readBlock(file, path, nextBlock, snapshot.sizeBytes());
     nextBlock++;
     digest.update(block);
-    return true;
+    return block;
   }
 
   @Override

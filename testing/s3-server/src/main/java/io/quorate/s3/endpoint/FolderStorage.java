@@ -2,6 +2,8 @@
 
 package io.quorate.s3.endpoint;
 
+import static io.quorate.s3.folder.ObjectFiles.sync;
+
 import io.quorate.core.log.Checksums;
 import io.quorate.s3.folder.KeyPaths;
 import io.quorate.s3.folder.ObjectFiles;
@@ -384,11 +386,5 @@ final class FolderStorage implements Storage {
       stream.forEach(children::add);
     }
     return children;
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      ObjectFiles.force(channel);
-    }
   }
 }

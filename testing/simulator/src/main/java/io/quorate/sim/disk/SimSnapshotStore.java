@@ -54,17 +54,7 @@ public final class SimSnapshotStore implements SnapshotStore {
       throw new UncheckedIOException(e);
     }
     byte[] bytes = out.toByteArray();
-    SnapshotRef complete =
-        new SnapshotRef(
-            draft.id(),
-            draft.slot(),
-            draft.epoch(),
-            draft.hash(),
-            draft.lastIndex(),
-            draft.timeFloorNanos(),
-            draft.configuration(),
-            bytes.length,
-            Checksums.sha256().digest(bytes));
+    SnapshotRef complete = draft.completed(bytes.length, Checksums.sha256().digest(bytes));
     disk.addSnapshot(new StoredSnapshot(complete, bytes));
     crash.call("saved " + draft.id());
     return complete;

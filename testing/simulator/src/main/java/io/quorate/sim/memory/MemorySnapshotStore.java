@@ -79,17 +79,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
       throw new StorageFault("the content of " + draft + " could not be written", e);
     }
     byte[] bytes = out.toByteArray();
-    SnapshotRef complete =
-        new SnapshotRef(
-            draft.id(),
-            draft.slot(),
-            draft.epoch(),
-            draft.hash(),
-            draft.lastIndex(),
-            draft.timeFloorNanos(),
-            draft.configuration(),
-            bytes.length,
-            Checksums.sha256().digest(bytes));
+    SnapshotRef complete = draft.completed(bytes.length, Checksums.sha256().digest(bytes));
     synchronized (disk) {
       disk.complete.put(complete, bytes);
     }

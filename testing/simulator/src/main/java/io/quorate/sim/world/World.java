@@ -186,15 +186,7 @@ public final class World {
 
   /** Runs all events up to and including a time, and sets the clock to it. */
   public void runUntil(long nanos) {
-    while (failure == null) {
-      dropCancelled();
-      Timer next = queue.peek();
-      if (next == null || next.nanos > nanos) {
-        now = Math.max(now, nanos);
-        return;
-      }
-      step();
-    }
+    runUntil(() -> false, nanos);
   }
 
   /**

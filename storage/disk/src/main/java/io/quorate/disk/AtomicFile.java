@@ -7,10 +7,15 @@ import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
-/** The file {@code members} of a data directory: what the replica remembers of its group. */
-record MembersFile(Path path) implements SmallFile {
+/**
+ * A small file of a data directory that is replaced as a whole.
+ *
+ * @param sync whether a replacement is durable when it returns
+ */
+record AtomicFile(Path path, boolean sync) implements SmallFile {
   @Override
   public byte @Nullable [] read() {
     try {
@@ -23,7 +28,13 @@ record MembersFile(Path path) implements SmallFile {
   @Override
   public void replace(byte[] bytes) {
     try {
-      DurableFiles.replace(path, bytes);
+      if (sync) {
+        DurableFiles.replace(path, bytes);
+      } else {
+        Path draft = path.resolveSibling(path.getFileName() + ".tmp");
+        Files.write(draft, bytes);
+        Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+      }
     } catch (IOException e) {
       throw DataDirectory.cannotUse(path, "write it", e);
     }
