@@ -55,11 +55,6 @@ public final class OwnSeal {
             .bytes(root.group());
   }
 
-  /** The slot of the seal. */
-  public long slot() {
-    return slot;
-  }
-
   /** The outcome does not matter any more. */
   public void abandon() {
     ended = true;

@@ -32,10 +32,6 @@ final class SeenSet {
     return true;
   }
 
-  int size() {
-    return size;
-  }
-
   private void grow() {
     long[] old = slots;
     slots = new long[old.length * 2];

@@ -32,11 +32,6 @@ public final class FaultInjector {
   private boolean stopped;
   private long injected;
 
-  /** An injector for one run. */
-  public FaultInjector(World world, SimCluster cluster) {
-    this(world, cluster, ScriptCalls.NONE);
-  }
-
   /** An injector for one run whose script may also write and read. */
   public FaultInjector(World world, SimCluster cluster, ScriptCalls calls) {
     this.calls = calls;

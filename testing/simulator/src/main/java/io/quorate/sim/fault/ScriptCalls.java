@@ -4,8 +4,6 @@ package io.quorate.sim.fault;
 
 /** Makes the calls that a script asks for by {@code write} and {@code read}. */
 public interface ScriptCalls {
-  /** For state machines that know nothing of these calls. */
-  ScriptCalls NONE = new ScriptCalls() {};
 
   /** Writes a number, now. */
   default void write(long value) {

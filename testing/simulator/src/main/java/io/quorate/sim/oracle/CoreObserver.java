@@ -47,7 +47,6 @@ public final class CoreObserver {
   private long steps;
   private boolean stepped;
   private Configuration members = Configuration.UNKNOWN;
-  private @Nullable String haltReason;
   private @Nullable Configuration configured;
   private @Nullable ReplicaStatus lastStatus;
 
@@ -57,16 +56,6 @@ public final class CoreObserver {
     this.oracle = oracle;
     this.node = node;
     this.invariants = invariants;
-  }
-
-  /** Why the core halted; null while it did not. */
-  public @Nullable String haltReason() {
-    return haltReason;
-  }
-
-  /** Last slot that the core said is committed, in this incarnation. */
-  public long committed() {
-    return committed;
   }
 
   void restoring(DurableState state) {
@@ -210,7 +199,6 @@ public final class CoreObserver {
   }
 
   void halting(String reason) {
-    haltReason = reason;
     world.tell(TraceKind.LIFE, node.value(), null, "halts: " + reason, 0);
   }
 

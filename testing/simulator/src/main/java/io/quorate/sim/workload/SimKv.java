@@ -68,11 +68,6 @@ public final class SimKv implements StateMachine {
   private long lastIndex;
   private long digest;
 
-  /** The empty state on one replica. */
-  SimKv(NodeId node, Watcher watcher) {
-    this(node, watcher, 1);
-  }
-
   /** Creates the empty state for code that supports the versions up to {@code codeVersion}. */
   SimKv(NodeId node, Watcher watcher, int codeVersion) {
     this.codeVersion = codeVersion;
