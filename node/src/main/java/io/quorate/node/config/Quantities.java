@@ -2,6 +2,7 @@
 
 package io.quorate.node.config;
 
+import io.quorate.core.time.DurationUnit;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -24,17 +25,7 @@ public final class Quantities {
   private record Unit(long factor, List<String> names) {}
 
   private static final List<Unit> TIME =
-      List.of(
-          new Unit(86_400_000_000_000L, List.of("d", "day", "days")),
-          new Unit(3_600_000_000_000L, List.of("h", "hour", "hours", "hr", "hrs")),
-          new Unit(60_000_000_000L, List.of("min", "m", "minute", "minutes", "mins")),
-          new Unit(1_000_000_000L, List.of("s", "second", "seconds", "sec", "secs")),
-          new Unit(
-              1_000_000L, List.of("ms", "millisecond", "milliseconds", "msec", "milli", "millis")),
-          new Unit(
-              1_000L,
-              List.of("us", "microsecond", "microseconds", "usec", "micro", "micros", "µs", "μs")),
-          new Unit(1L, List.of("ns", "nanosecond", "nanoseconds", "nsec", "nano", "nanos")));
+      DurationUnit.ALL.stream().map(unit -> new Unit(unit.nanos(), unit.spellings())).toList();
 
   private static final List<Unit> SIZE =
       List.of(

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.fault;
 
+import io.quorate.core.time.DurationUnit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,19 +22,8 @@ public final class Times {
 
   private static Map<String, Long> units() {
     Map<String, Long> units = new TreeMap<>();
-    put(units, 1, "ns", "nanosecond", "nanoseconds");
-    put(units, 1_000, "us", "µs", "μs", "microsecond", "microseconds");
-    put(units, 1_000_000, "ms", "millis", "millisecond", "milliseconds");
-    put(units, 1_000_000_000, "s", "sec", "second", "seconds");
-    put(units, 60_000_000_000L, "min", "m", "minute", "minutes");
-    put(units, 3_600_000_000_000L, "h", "hour", "hours");
+    DurationUnit.ALL.forEach(unit -> unit.names().forEach(name -> units.put(name, unit.nanos())));
     return units;
-  }
-
-  private static void put(Map<String, Long> units, long nanos, String... names) {
-    for (String name : names) {
-      units.put(name, nanos);
-    }
   }
 
   /** Nanoseconds as text that {@link #nanos} reads back exactly. */
