@@ -21,6 +21,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.OpenSession;
+import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +98,7 @@ final class ClientSession implements Session {
     this.keepAliveNanos = opened.ttlNanos() / 3;
     this.clock = clock;
     this.options = options;
-    this.backoff = new Backoff(options, random);
+    this.backoff = new Backoff(options.retryMin(), options.retryMax(), random);
     this.window = new SendWindow(nextSequence, options.windowMax(), this::trace);
     this.timer = new ResendTimer(window, client.attemptTimeoutNanos(), client.quietNanos());
     this.aliveNanos = clock.now().monotonicNanos();

@@ -17,6 +17,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;

@@ -24,6 +24,7 @@ import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.session.KeepAlive;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSession;
+import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -591,7 +592,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   Backoff newBackoff() {
-    return new Backoff(options, random);
+    return new Backoff(options.retryMin(), options.retryMax(), random);
   }
 
   private RandomGenerator split() {

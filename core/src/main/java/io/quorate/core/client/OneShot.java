@@ -11,6 +11,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.time.Backoff;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

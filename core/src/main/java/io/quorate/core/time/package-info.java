@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Consensus time that goes on as time does, whatever wall clocks are set to.
+ * Internal: Consensus time that is independent of wall clock steps, retry delays and time units.
  *
  * <p>Starting point: {@link io.quorate.core.time.SteadyTime}.
  */

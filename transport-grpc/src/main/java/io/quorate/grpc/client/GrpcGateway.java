@@ -11,7 +11,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.grpc.Backoff;
+import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
@@ -19,6 +19,7 @@ import io.quorate.grpc.codec.Records;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private GrpcGateway(ClientConfig config, Endpoint endpoint) {
     this.config = config;
     this.endpoint = endpoint;
-    backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax());
+    backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
   /** A gateway that connects at its first call, and stays connected from then on. */
@@ -157,7 +158,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private void retryAfter(long lastedNanos) {
-    retry = EventLoops.shared().schedule(this::dial, backoff.afterNanos(lastedNanos));
+    retry = EventLoops.shared().schedule(this::dial, backoff.afterDisconnect(lastedNanos));
   }
 
   @Override

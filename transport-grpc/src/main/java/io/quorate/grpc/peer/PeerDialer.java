@@ -8,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
-import io.quorate.grpc.Backoff;
+import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;
@@ -18,6 +18,7 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.codec.QuorateMethods;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -72,7 +73,7 @@ final class PeerDialer {
     this.endpoint = endpoint;
     this.inbox = inbox;
     this.stats = stats;
-    backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax());
+    backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
   /** Begins, now or after some patience with the other side. */
@@ -105,7 +106,7 @@ final class PeerDialer {
   }
 
   private long mismatchRetryNanos() {
-    return Backoff.jittered(config.limits().mismatchRetry().toNanos());
+    return backoff.jittered(config.limits().mismatchRetry().toNanos());
   }
 
   /** The connection that the peer had made is lost. */
@@ -170,7 +171,8 @@ final class PeerDialer {
     ended = number;
     attempt = null;
     if (!closed) {
-      long delayNanos = lasting || !first ? mismatchRetryNanos() : backoff.afterNanos(lastedNanos);
+      long delayNanos =
+          lasting || !first ? mismatchRetryNanos() : backoff.afterDisconnect(lastedNanos);
       retry = EventLoops.shared().schedule(this::dial, delayNanos);
     }
   }

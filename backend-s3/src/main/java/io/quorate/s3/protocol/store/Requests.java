@@ -7,8 +7,8 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.time.Backoff;
 import io.quorate.s3.S3Config;
-import io.quorate.s3.protocol.pacing.Backoff;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +51,7 @@ public final class Requests {
   public Requests(Site site, Agenda agenda) {
     S3Config.Requests config = site.config().requests();
     this.agenda = agenda;
-    this.backoff =
-        new Backoff(config.backoffMin().toNanos(), config.backoffMax().toNanos(), site.random());
+    this.backoff = new Backoff(config.backoffMin(), config.backoffMax(), site.random());
     this.timeoutMinNanos = config.attemptTimeoutMin().toNanos();
     this.timeoutMaxNanos = config.attemptTimeoutMax().toNanos();
   }
@@ -64,7 +63,7 @@ public final class Requests {
 
   /** How long to wait after the failure of this attempt; they count from 1. */
   public long backoffNanos(int attempt) {
-    return backoff.nanos(attempt);
+    return backoff.afterAttempt(attempt);
   }
 
   /** When to ask again without waiting for the end of this attempt: its answer may be lost. */

@@ -4,6 +4,8 @@ package io.quorate.s3.protocol.pacing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.time.Backoff;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -159,13 +161,13 @@ final class PacingTest {
   final class BackoffTest {
     @Test
     void drawsAnythingUpToABoundThatDoubles() {
-      Backoff backoff = new Backoff(100 * MS, 5 * SECOND, new Random(3));
+      Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(3));
       for (int attempt = 1; attempt <= 20; attempt++) {
         long bound = Math.min(5 * SECOND, 100 * MS << Math.min(10, attempt - 1));
         long least = Long.MAX_VALUE;
         long most = 0;
         for (int i = 0; i < 200; i++) {
-          long nanos = backoff.nanos(attempt);
+          long nanos = backoff.afterAttempt(attempt);
           least = Math.min(least, nanos);
           most = Math.max(most, nanos);
         }
@@ -176,10 +178,12 @@ final class PacingTest {
 
     @Test
     void isTheSameForTheSameSeedAndBearsAnyAttempt() {
-      Backoff one = new Backoff(100 * MS, 5 * SECOND, new Random(3));
-      Backoff two = new Backoff(100 * MS, 5 * SECOND, new Random(3));
+      Backoff one = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(3));
+      Backoff two = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(3));
       for (int attempt : new int[] {0, 1, 2, 40, 63, 64, 1_000, Integer.MAX_VALUE}) {
-        assertThat(one.nanos(attempt)).isEqualTo(two.nanos(attempt)).isBetween(1L, 5 * SECOND);
+        assertThat(one.afterAttempt(attempt))
+            .isEqualTo(two.afterAttempt(attempt))
+            .isBetween(1L, 5 * SECOND);
       }
     }
   }

@@ -1,9 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.client;
+package io.quorate.core.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.client.ClientOptions;
 import java.time.Duration;
 import java.util.Random;
 import java.util.function.LongSupplier;
@@ -13,7 +14,9 @@ import org.junit.jupiter.api.Test;
 final class BackoffTest {
   private static final long MS = 1_000_000;
 
-  private final Backoff backoff = new Backoff(ClientOptions.DEFAULT, new Random(1));
+  private final Backoff backoff =
+      new Backoff(
+          ClientOptions.DEFAULT.retryMin(), ClientOptions.DEFAULT.retryMax(), new Random(1));
 
   private static long sum(int times, LongSupplier pause) {
     long sum = 0;
@@ -37,5 +40,13 @@ final class BackoffTest {
     assertThat(sum(20, backoff::whileNobodyLeads)).isGreaterThan(Duration.ofSeconds(1).toNanos());
     backoff.reset();
     assertThat(sum(13, backoff::whileNobodyLeads)).isLessThan(100 * MS);
+  }
+
+  @Test
+  void onlyAStableConnectionResetsTheReconnectDelay() {
+    for (long ceiling : new long[] {2, 4, 8, 16, 32, 64, 128, 200, 200}) {
+      assertThat(backoff.afterDisconnect(1_000 * MS)).isBetween(ceiling * MS / 2, ceiling * MS);
+    }
+    assertThat(backoff.afterDisconnect(1_001 * MS)).isBetween(MS, 2 * MS);
   }
 }

@@ -1,0 +1,82 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.time;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/**
+ * Exponential backoff. The ceiling starts at a minimum and doubles after each failure, up to a
+ * maximum. Delays are random, so that callers that failed together do not retry together. All
+ * results are in nanoseconds. Not thread-safe.
+ */
+public final class Backoff {
+  private static final int ELECTION_RETRIES = 12;
+  private static final int ELECTION_CEILING_FACTOR = 4;
+  private static final long STABLE_CONNECTION_NANOS = 1_000_000_000L;
+
+  private final long minNanos;
+  private final long maxNanos;
+  private final RandomGenerator random;
+  private long ceilingNanos;
+  private int failures;
+
+  /** Creates a backoff that has counted no failure. */
+  public Backoff(Duration min, Duration max, RandomGenerator random) {
+    this.minNanos = min.toNanos();
+    this.maxNanos = max.toNanos();
+    this.random = random;
+    this.ceilingNanos = minNanos;
+  }
+
+  /** Counts a failure, and returns a delay between the minimum and the ceiling. */
+  public long next() {
+    return minNanos + random.nextLong(Math.max(1, countFailure() - minNanos + 1));
+  }
+
+  /** Like {@link #next}, but stays short for the length of an election, to find the winner soon. */
+  public long whileNobodyLeads() {
+    long delay = next();
+    if (failures <= ELECTION_RETRIES) {
+      ceilingNanos = Math.min(ceilingNanos, ELECTION_CEILING_FACTOR * minNanos);
+    }
+    return delay;
+  }
+
+  /**
+   * Counts a lost or failed connection, and returns a delay in the upper half of the ceiling.
+   *
+   * @param lastedNanos how long the connection was usable; more than a second resets the backoff
+   */
+  public long afterDisconnect(long lastedNanos) {
+    if (lastedNanos > STABLE_CONNECTION_NANOS) {
+      reset();
+    }
+    return jittered(countFailure());
+  }
+
+  /** Returns a delay up to the ceiling of an attempt that the caller counts itself, from 1. */
+  public long afterAttempt(int attempt) {
+    int doublings = Math.min(Math.max(0, attempt - 1), Long.numberOfLeadingZeros(minNanos) - 2);
+    return 1 + Math.floorMod(random.nextLong(), Math.min(maxNanos, minNanos << doublings));
+  }
+
+  /** Returns a delay between half of {@code nanos} and all of it. */
+  public long jittered(long nanos) {
+    return nanos - random.nextLong(nanos / 2 + 1);
+  }
+
+  /** Forgets all failures. */
+  public void reset() {
+    failures = 0;
+    ceilingNanos = minNanos;
+  }
+
+  /** Doubles the ceiling, and returns its previous value. */
+  private long countFailure() {
+    long ceiling = ceilingNanos;
+    failures++;
+    ceilingNanos = Math.min(maxNanos, 2 * ceiling);
+    return ceiling;
+  }
+}
