@@ -5,8 +5,8 @@ package io.quorate.raft.model;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.raft.backend.RaftBackend;
-import io.quorate.raft.world.RaftVariations;
 import io.quorate.raft.protocol.replication.AppendHandler;
+import io.quorate.raft.world.RaftVariations;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;

@@ -3,8 +3,8 @@
 package io.quorate.s3.refinement;
 
 import io.quorate.s3.backend.S3Backend;
-import io.quorate.s3.world.S3Variations;
 import io.quorate.s3.world.BucketRules;
+import io.quorate.s3.world.S3Variations;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
