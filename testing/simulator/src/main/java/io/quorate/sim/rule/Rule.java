@@ -130,6 +130,11 @@ public enum Rule {
     off = rule;
   }
 
+  /** The rule that is left out; null if none is. */
+  public static @Nullable Rule leftOut() {
+    return off;
+  }
+
   /** What a command says that leaves out the same, with a blank before it; empty if none is. */
   public static String option() {
     Rule rule = off;
