@@ -279,6 +279,12 @@ final class RaftMutants {
         .replace(ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
   }
 
+  /** A restarted follower dates a heartbeat by the repetition of an earlier echo. */
+  static SourceMutant echoFromBeforeRestart() {
+    return SourceMutant.named("date a bounded read by the first round after a restart")
+        .replace("io.quorate.core.quorum.RoundEchoes", "round > firstRound && ", "");
+  }
+
   /** A replica that has lost its disk confirms the reads of a deposed leader. */
   static SourceMutant lostDiskEchoesRounds() {
     return SourceMutant.named(

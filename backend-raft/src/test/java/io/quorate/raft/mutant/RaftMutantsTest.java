@@ -8,6 +8,7 @@ import io.quorate.raft.protocol.CommittedBeforeTest;
 import io.quorate.raft.protocol.ElectionTest;
 import io.quorate.raft.protocol.LeaseVoteTest;
 import io.quorate.raft.protocol.MemberChangeTest;
+import io.quorate.raft.protocol.ReadTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.RestartTest;
 import io.quorate.raft.protocol.SnapshotTest;
@@ -138,6 +139,11 @@ final class RaftMutantsTest implements MutantSuite {
             DamagedLogStoriesTest.class,
             "aLostTruncationIsRepairedFromPeers",
             "stands aside"),
+        story(
+            RaftMutants.echoFromBeforeRestart(),
+            ReadTest.class,
+            "boundedReadsCountFromTheLeadersConfirmation",
+            "stale reads"),
         story(
             RaftMutants.lostDiskEchoesRounds(),
             LostVoteTest.class,

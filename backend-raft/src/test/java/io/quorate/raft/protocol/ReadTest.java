@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Reads that see every acknowledged command: paper §8; dissertation §6.4, §6.4.1. */
-class ReadTest {
+public class ReadTest {
   private static final ReadConsistency LINEARIZABLE = ReadConsistency.LINEARIZABLE;
   private static final RaftConfig LEASES =
       RaftConfig.defaults().with(new Safeguards(true, true, true, 0.1));
@@ -214,10 +214,12 @@ class ReadTest {
     long age = Duration.ofMillis(30).toNanos();
     Append heartbeat = append(1, 2, 2, 1, 1);
     follower.receive(N2, new Append(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, List.of()));
-    long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
-    assertThat(follower.out().rejectedReads).containsKey(early); // may have been long under way
-    follower.pass(15);
     follower.receive(N2, new Append(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, List.of()));
+    // Both may have been delayed, and the echo of round 1 may be from before a restart.
+    long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
+    assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);
+    follower.pass(15);
+    follower.receive(N2, new Append(1, 2, 1, heartbeat.prevHash(), 2, 3, age, 2, List.of()));
     follower.pass(5);
     long fresh = follower.read(ReadConsistency.bounded(Duration.ofMillis(50)));
     assertThat(follower.out().answers).containsEntry(fresh, 2L);

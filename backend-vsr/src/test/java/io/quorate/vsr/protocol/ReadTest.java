@@ -194,8 +194,8 @@ public final class ReadTest {
 
   @Test // bounded: a backup dates the primary's word by its own echo before
   void aBoundedReadIsAsFreshAsTheLastEcho() {
-    Fixture n1 = backup().pass(30);
-    n1.receive(N2, commit(2, Duration.ofMillis(10).toNanos(), 1)).pass(5);
+    Fixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);
+    n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).pass(5);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(45)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(44)));
     assertThat(n1.out().answers).containsOnlyKeys(fresh);

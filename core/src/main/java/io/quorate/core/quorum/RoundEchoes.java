@@ -5,31 +5,36 @@ package io.quorate.core.quorum;
 import java.util.Arrays;
 
 /**
- * A follower's memory of when it echoed which round. What the leader sends knowing of an echo left
- * after that echo, so the follower can bound the age of the leader's word by its own clock, however
- * long the message was under way.
+ * Records when a follower echoed each round. A message that names an echo was sent after it, so the
+ * follower can bound the message's age with its own clock, however long it was in flight.
  */
 public final class RoundEchoes {
   private static final int REMEMBERED = 128;
 
-  /** So far back that nothing dated by it is fresh, and that ages can still be taken off. */
+  /** Too old to be fresh, but an age can still be subtracted without overflow. */
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private final long[] rounds = new long[REMEMBERED];
   private final long[] nanos = new long[REMEMBERED];
   private long epoch;
 
-  /** This round of the epoch's leader is being echoed; only the first time counts. */
+  /** This round is not recorded, because the replica may have echoed it before a restart. */
+  private long firstRound;
+
+  /** Records the first echo of a round. */
   public void echo(long ofEpoch, long round, long nowNanos) {
     forget(ofEpoch);
     int at = (int) (round % REMEMBERED);
-    if (round > rounds[at]) {
+    if (firstRound == 0) {
+      firstRound = round;
+    }
+    if (round > firstRound && round > rounds[at]) {
       rounds[at] = round;
       nanos[at] = nowNanos;
     }
   }
 
-  /** A time by our clock before which nobody can have known of that echo. */
+  /** Returns a local time before which the leader cannot have received the echo. */
   public long notBeforeNanos(long ofEpoch, long round) {
     int at = (int) (round % REMEMBERED);
     return ofEpoch == epoch && round > 0 && rounds[at] == round ? nanos[at] : NEVER;
@@ -38,6 +43,7 @@ public final class RoundEchoes {
   private void forget(long newEpoch) {
     if (newEpoch != epoch) {
       epoch = newEpoch;
+      firstRound = 0;
       Arrays.fill(rounds, 0);
     }
   }
