@@ -563,6 +563,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   void expectAnswer(OneShot<?> call, long attempt, long nowNanos) {
+    boolean first;
     synchronized (lock) {
       // Whoever was answered leaves at the front, so that the queue holds what is in flight.
       while (!expected.isEmpty() && expected.peek().call.isOver()) {
@@ -571,16 +572,11 @@ public final class LogClient implements ReplicatedLog, Actor {
       while (!open.isEmpty() && open.peek().isOver()) {
         open.remove();
       }
+      first = expected.isEmpty();
       expected.add(new Expected(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
     }
-    if (expectedFirst()) {
+    if (first) {
       wake();
-    }
-  }
-
-  private boolean expectedFirst() {
-    synchronized (lock) {
-      return expected.size() == 1;
     }
   }
 
