@@ -22,9 +22,10 @@ import java.util.TreeMap;
  *
  * <p>There is one stream between two replicas, dialled by the one whose name comes first, and used
  * by both. If that one does not come for a while the other one dials: its address may have changed,
- * and not every replica knows the new one yet. The stream begins with a handshake; replicas that do
- * not fit (another group, another version, settings that differ) tell so, once, at both ends, and
- * try again slowly: see {@link #peerProblems()}. A lost connection is made anew with growing waits.
+ * and not every replica knows the new one yet. It dials without waiting if {@link #members} gives
+ * the peer's address. The stream begins with a handshake; replicas that do not fit (another group,
+ * another version, settings that differ) tell so, once, at both ends, and try again slowly: see
+ * {@link #peerProblems()}. A lost connection is made anew with growing waits.
  *
  * <p>What is sent while there is no connection is dropped. What waits for a slow peer is bounded in
  * bytes; beyond that the newest messages are dropped. Messages to one peer arrive in the order in

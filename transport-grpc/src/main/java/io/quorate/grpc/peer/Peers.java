@@ -27,6 +27,7 @@ final class Peers {
   private final SortedMap<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
   private final Map<NodeId, PeerDialer> dialers = new TreeMap<>(); // guarded by this
   private volatile SortedMap<NodeId, Endpoint> addresses;
+  private List<Member> latest = List.of(); // guarded by this
   private boolean started; // guarded by this
   private boolean closed; // guarded by this
 
@@ -59,10 +60,31 @@ final class Peers {
   synchronized void start() {
     started = true;
     dialers.values().forEach(PeerDialer::start);
+    dialAnnouncedMembers();
   }
 
   /** Keeps connections with these, and with nobody else. */
   synchronized void members(List<Member> members) {
+    latest = List.copyOf(members);
+    updateAddresses(members);
+    dialAnnouncedMembers();
+  }
+
+  /**
+   * Dials the unconnected members whose address the group has announced, instead of waiting for
+   * them to dial. They may not know this replica even if it is in their configuration: S3 replicas
+   * forget a member that shuts down, and on its return it would replace a leader it cannot hear.
+   */
+  private void dialAnnouncedMembers() {
+    for (Member member : latest) {
+      PeerDialer dialer = dialers.get(member.node());
+      if (dialer != null && !member.address().isEmpty()) {
+        dialer.skipPause();
+      }
+    }
+  }
+
+  private void updateAddresses(List<Member> members) {
     SortedMap<NodeId, Endpoint> before = addresses;
     SortedMap<NodeId, Endpoint> now = new TreeMap<>();
     for (Member member : members) {

@@ -8,16 +8,22 @@ import static io.quorate.grpc.peer.Replicas.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.peer.Replicas.End;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GrpcTransportTest {
 
@@ -167,7 +173,7 @@ final class GrpcTransportTest {
                   outdated.limits()));
       a.start();
       for (int start = 1; start <= 2; start++) {
-        End moved = group.end(impatient(group.config(B)));
+        End moved = group.end(withHandshakeTimeout(group.config(B), Duration.ofMillis(300)));
         moved.start();
         a.awaitConnected(B);
         a.send(B, Note.of("found at start " + start));
@@ -178,7 +184,35 @@ final class GrpcTransportTest {
     }
   }
 
-  private static PeerConfig impatient(PeerConfig config) {
+  @ParameterizedTest // S3 replicas stop dialing a member that has deleted its registration
+  @ValueSource(booleans = {false, true})
+  void aForgottenMemberDialsWithoutWaiting(boolean knowsMembersBeforeStart) {
+    try (Replicas group = new Replicas(A, B)) {
+      End a = group.end(A);
+      a.transport.members(List.of(registered(group, A)));
+      a.start();
+      End b = group.end(withHandshakeTimeout(group.config(B), Duration.ofHours(1)));
+      b.greeting = Membership.registered(B, 1).greeting(A);
+      List<Member> both = List.of(registered(group, A), registered(group, B));
+      if (knowsMembersBeforeStart) {
+        b.transport.members(both);
+        b.start();
+      } else {
+        b.start();
+        b.transport.members(both);
+      }
+      b.awaitConnected(A);
+      b.send(A, Note.of("back again"));
+      assertThat(a.next().text()).isEqualTo("back again");
+    }
+  }
+
+  private static Member registered(Replicas group, NodeId node) {
+    return new Member(node, Part.VOTER, group.members.get(node).toString());
+  }
+
+  /** The replica with the larger name waits at least this long for the other one to dial. */
+  private static PeerConfig withHandshakeTimeout(PeerConfig config, Duration timeout) {
     PeerConfig.Limits usual = config.limits();
     return new PeerConfig(
         config.group(),
@@ -194,7 +228,7 @@ final class GrpcTransportTest {
             usual.backoffMin(),
             usual.backoffMax(),
             usual.mismatchRetry(),
-            Duration.ofMillis(300)));
+            timeout));
   }
 
   @Test
