@@ -216,6 +216,11 @@ public final class Applier {
     return calls.running();
   }
 
+  /** Runs another call into the state machine, which {@link #running} reports like a query. */
+  public void runWatched(Runnable call) {
+    calls.runWatched(call);
+  }
+
   /** Returns the message for a command that was submitted under an earlier epoch. */
   public static String epochOver(long wanted, long epoch) {
     return "epoch " + wanted + " no longer leads, epoch " + epoch + " does";

@@ -125,6 +125,16 @@ final class StateMachineCalls {
     }
   }
 
+  /** See {@link Applier#runWatched}. */
+  void runWatched(Runnable call) {
+    running.lazySet(--queries);
+    try {
+      call.run();
+    } finally {
+      running.lazySet(0);
+    }
+  }
+
   static String tooOld(StateMachine machine, int active, String where) {
     return "version "
         + active

@@ -93,7 +93,7 @@ public final class ApplyWatchdog {
             + " ms (state-machine.apply-timeout). Fix the code and restart";
     Entry current = entry;
     if (current == null || call < current.firstIndex() || call > current.lastIndex()) {
-      return "a query" + limit;
+      return "a query or the validation of a command" + limit;
     }
     LoggedCommand command = LoggedCommand.in(current, call);
     return switch (command.kind()) {

@@ -113,4 +113,8 @@ public final class EntryApplier {
       }
     }
   }
+
+  void runWatched(Runnable call) {
+    applier.runWatched(call);
+  }
 }

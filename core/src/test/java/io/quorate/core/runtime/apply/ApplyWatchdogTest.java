@@ -49,6 +49,20 @@ final class ApplyWatchdogTest {
   }
 
   @Test
+  void reportsAValidationThatDoesNotReturn() {
+    queue.offerSubmission(() -> {});
+
+    applier.runWatched(() -> {
+      for (int i = 0; i < 11; i++) {
+        watchdog.turn(i * SECOND);
+      }
+      reasons.add(watchdog.stallReason());
+    });
+
+    assertThat(reasons).singleElement().asString().contains("validation");
+  }
+
+  @Test
   void slowCommandsDoNotAddUp() {
     apply(3, 10, SECOND);
 

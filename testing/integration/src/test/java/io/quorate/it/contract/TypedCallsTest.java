@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.SessionOptions;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
@@ -122,6 +123,27 @@ class TypedCallsTest {
   void stop() {
     machine.goOn.countDown();
     node.close();
+  }
+
+  @Test
+  void aSessionOutlivesASlowCommandIfValidationUsesTheApplyLoop() throws IOException {
+    Accounts slow =
+        new Accounts() {
+          @Override
+          public boolean validatesConcurrently() {
+            return false;
+          }
+        };
+    node.close();
+    start(slow, folder.resolve("slow"));
+    var options = new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3));
+    var session = log.openSession(options).join();
+    var waiting = session.submit(new Wait());
+    assertThatThrownBy(() -> waiting.get(6, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+    slow.goOn.countDown();
+
+    assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isEqualTo(1);
   }
 
   @Test
