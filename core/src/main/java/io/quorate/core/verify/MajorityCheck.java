@@ -227,7 +227,7 @@ public final class MajorityCheck {
       if (voting.isEmpty()) {
         unresolvedDispute |=
             witnesses.values().stream().anyMatch(peer -> peer.difference() != null);
-      } else {
+      } else if (voting.values().stream().anyMatch(peer -> peer.state() == Witness.State.AGREES)) {
         witnessedIndex = end.index();
       }
       confirmedIndex = end.index();

@@ -62,11 +62,13 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
   }
 
   /** Returns the part of this record that describes the commands after an index. */
-  public ResultRecord after(long index) {
+  public ResultRecord after(long index, ResultHistory history) {
+    List<Sample> later =
+        history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
     return new ResultRecord(
         version,
         end.digest().index() > index ? end : end.withDigest(Digest.NONE),
-        samples.stream().filter(sample -> sample.index() >= index).toList());
+        later.stream().filter(sample -> sample.index() >= index).toList());
   }
 
   /** Returns the encoded record. */

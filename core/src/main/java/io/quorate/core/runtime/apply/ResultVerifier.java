@@ -98,6 +98,7 @@ public final class ResultVerifier implements Actor {
   private long suspendNanos = NEVER;
   private long saveNanos = Long.MIN_VALUE;
   private long savedSlot;
+  private long unwitnessedIndex;
   private boolean answeredDisputed;
   private @Nullable Consumer<@Nullable ResultRecord> afterFlush;
 
@@ -295,6 +296,10 @@ public final class ResultVerifier implements Actor {
       return;
     }
     verifiedIndex = check.confirmedIndex();
+    long inherited = inheritedIndex;
+    if (check.witnessedIndex() < inherited && inherited <= verifiedIndex) {
+      unwitnessedIndex = inherited;
+    }
     boolean wasDisputed = dispute != null;
     boolean wasWaitedFor = wantedIndex > allowedIndex;
     long before = allowedIndex;
@@ -341,8 +346,7 @@ public final class ResultVerifier implements Actor {
     }
     if (flushing) {
       // A lone leader's replay of another leader's commands is no evidence against other replicas.
-      boolean witnessed = check.witnessedIndex() >= inheritedIndex;
-      finishFlush(record == null || witnessed ? record : record.after(inheritedIndex));
+      finishFlush(record == null ? null : record.after(unwitnessedIndex, history));
     }
     return NEVER;
   }

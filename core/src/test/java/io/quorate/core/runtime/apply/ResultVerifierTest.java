@@ -129,6 +129,14 @@ final class ResultVerifierTest {
     assertThat(verifier.allowsLeading(2)).isFalse();
     verifier.turn(new Now(0, 0));
     applier.history().append(log.apply(0), new int[1], Digest.NONE);
+    // A peer that agrees on a later command does not vouch for the earlier ones.
+    NodeId peer = NodeId.of("n2");
+    verifier.connected(peer, true);
+    assertThat(verifier.allows(3)).isFalse();
+    verifier.turn(new Now(0, 0));
+    var request = (VerifyMessage.Request) sent.getLast();
+    List<Sample> equal = List.of(new Sample(2, 0), new Sample(3, 0));
+    verifier.receive(peer, new VerifyMessage.Response(request, equal, 1, Digest.NONE));
 
     assertThat(flush(verifier).samples()).extracting(Sample::index).containsExactly(2L, 3L);
   }
