@@ -12,6 +12,7 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.apply.ApplyGuard;
 import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
@@ -39,6 +40,7 @@ public final class Housekeeping {
 
   public Housekeeping(
       ApplyProgress progress,
+      ApplyQueue tasks,
       Batcher batcher,
       WaitingCalls calls,
       DiskMonitor disk,
@@ -52,7 +54,7 @@ public final class Housekeeping {
     this.identity = identity;
     this.versions = versions;
     this.guard = guard;
-    this.sessions = new SessionExpirer(progress, batcher);
+    this.sessions = new SessionExpirer(progress, tasks, batcher);
   }
 
   /** Samples the state machine, and transfers leadership if this replica cannot serve. */

@@ -8,6 +8,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.LogTime;
 import io.quorate.core.session.ExpireSessions;
 
@@ -23,6 +24,7 @@ final class SessionExpirer {
   private static final long PROPOSE_EVERY_NANOS = 1_000_000_000;
 
   private final ApplyProgress apply;
+  private final ApplyQueue queue;
   private final Batcher batcher;
   private final LogTime time = new LogTime();
   private long nextNanos = Long.MIN_VALUE;
@@ -31,8 +33,9 @@ final class SessionExpirer {
   private long unheardNanos;
   private boolean leads;
 
-  SessionExpirer(ApplyProgress apply, Batcher batcher) {
+  SessionExpirer(ApplyProgress apply, ApplyQueue queue, Batcher batcher) {
     this.apply = apply;
+    this.queue = queue;
     this.batcher = batcher;
   }
 
@@ -64,8 +67,16 @@ final class SessionExpirer {
     if (nowNanos < nextNanos || apply.earliestExpiryNanos() > heardNanos) {
       return;
     }
-    if (batcher.tryAppend(CommandKind.EXPIRE_SESSIONS, ExpireSessions.encode(heardNanos), null)) {
-      nextNanos = nowNanos + PROPOSE_EVERY_NANOS;
+    if (queue.hasSubmissions()) {
+      // Commands that wait for validation keep their sessions alive, so they must be logged first.
+      queue.offerSubmission(() -> propose(heardNanos));
+    } else if (!propose(heardNanos)) {
+      return;
     }
+    nextNanos = nowNanos + PROPOSE_EVERY_NANOS;
+  }
+
+  private boolean propose(long heardNanos) {
+    return batcher.tryAppend(CommandKind.EXPIRE_SESSIONS, ExpireSessions.encode(heardNanos), null);
   }
 }

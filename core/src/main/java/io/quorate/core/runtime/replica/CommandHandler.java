@@ -87,15 +87,14 @@ final class CommandHandler {
       int bytes,
       ReplySink sink,
       long tag) {
-    // A keep-alive must not wait for a slow state machine, or its session would expire.
-    if (validatesConcurrently || kind == CommandKind.KEEP_ALIVE) {
+    if (validatesConcurrently) {
       return submitNow(
           openedIn, kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
     }
     if (!admit(refusalOf(kind, sequence, bytes), bytes, sink, tag)) {
       return false;
     }
-    // All other kinds pass through the apply loop, so that they stay in order.
+    // Commands of all kinds pass through the apply loop, so that they stay in order.
     byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
     apply.offerSubmission(() -> {
       batcher.admission().release((long) Slab.RECORD_HEADER_BYTES + bytes);

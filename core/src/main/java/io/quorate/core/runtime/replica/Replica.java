@@ -260,7 +260,8 @@ public final class Replica implements AutoCloseable {
 
     // The replica loop.
     ReplicaCore core = parts.backend().core(seat);
-    var housekeeping = new Housekeeping(progress, batcher, calls, disk, identity, versions, guard);
+    var housekeeping =
+        new Housekeeping(progress, tasks, batcher, calls, disk, identity, versions, guard);
     loop =
         new ReplicaLoop(
             core, queue, effects, calls, commits, housekeeping, progress, disk, time, halt);

@@ -102,7 +102,12 @@ public final class ApplyQueue {
 
   /** Returns true if commands wait to be validated or applied. */
   public boolean hasCommands() {
-    return backlogBytes.get() != 0 || submissions.get() != 0;
+    return backlogBytes.get() != 0 || hasSubmissions();
+  }
+
+  /** Returns true if commands wait to be validated. */
+  public boolean hasSubmissions() {
+    return submissions.get() != 0;
   }
 
   public void wake() {

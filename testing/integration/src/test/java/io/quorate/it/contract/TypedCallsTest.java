@@ -138,12 +138,18 @@ class TypedCallsTest {
     start(slow, folder.resolve("slow"));
     var options = new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3));
     var session = log.openSession(options).join();
+    var idle = log.openSession(options).join();
     var waiting = session.submit(new Wait());
-    assertThatThrownBy(() -> waiting.get(6, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+    for (int i = 0; i < 12; i++) { // a client that sends commands sends no keep-alives
+      assertThatThrownBy(() -> waiting.get(500, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      session.submit(new Pay("ben", 1));
+    }
 
     slow.goOn.countDown();
 
     assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isEqualTo(1);
+    assertThat(idle.submit(new Pay("ben", 1)).join().result().amount()).isEqualTo(13);
   }
 
   @Test
