@@ -5,14 +5,14 @@ package io.quorate.api;
 import java.util.regex.Pattern;
 
 /**
- * Configured name of one replicated group; replicas of different groups refuse each other.
+ * The configured name of a replicated group. Replicas of different groups reject each other.
  *
- * @param value 1 to 64 letters, digits, dots, dashes or underscores
+ * @param value 1 to 64 letters, digits, dots, dashes or underscores, not starting with a dot
  */
 public record GroupId(String value) implements Comparable<GroupId> {
   private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
 
-  /** Refuses a name that would not survive as a folder name or a log field. */
+  /** Checks that the name is safe to use as a directory name and in log output. */
   public GroupId {
     if (!ALLOWED.matcher(value).matches()) {
       throw new IllegalArgumentException(

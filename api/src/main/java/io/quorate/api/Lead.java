@@ -6,55 +6,58 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One leadership of one replica, for what only the leader is to do. It begins after the replica has
- * applied everything up to its take-over and proved that it leads; the next leadership, of
- * whichever replica, is another one with a higher epoch.
+ * One period of leadership of a replica, used to run leader-only work. It starts once the replica
+ * has applied all earlier entries and confirmed that it is the leader. Each later leadership, on
+ * any replica, has a new instance and a higher epoch.
  *
- * <p>A replica learns late that it was replaced, so its tasks may run for a while beside those of
- * the next leader. What they {@link #submit} then is refused; outside of the group the epoch is the
- * fence, for a receiver that refuses lower ones than it has seen. Safe for several threads.
+ * <p>A leader does not learn immediately that it has been replaced, so its tasks may overlap with
+ * those of the next leader. Commands that they {@link #submit} during that time are rejected.
+ * External systems can use the epoch as a fencing token, by rejecting any epoch lower than the
+ * highest they have seen.
+ *
+ * <p>Implementations are thread-safe.
  */
 public interface Lead {
 
-  /** What whichever replica leads is to do. */
+  /** A task that runs only on the leader. */
   @FunctionalInterface
   interface Duty {
     /**
-     * Begins it, on a thread of its own; may go on for as long as the leadership does. Interrupted
-     * when that ends. An exception is logged, and ends this call only: what was given to {@link
-     * Lead#every} goes on.
+     * Called on a dedicated thread when this replica becomes the leader. It may run until the
+     * leadership ends, at which point the thread is interrupted. An exception is logged and ends
+     * only this call; tasks scheduled with {@link Lead#every} keep running.
      */
     void begin(Lead lead) throws Exception;
   }
 
-  /** Something to be done again and again. */
+  /** A periodic task. */
   @FunctionalInterface
   interface Task {
-    /** Does it once. Interrupted when the leadership ends; an exception is logged. */
+    /** Runs the task once. It is interrupted when the leadership ends. Exceptions are logged. */
     void run() throws Exception;
   }
 
-  /** Fencing number of this leadership; higher than that of any earlier one. */
+  /** Returns the fencing token of this leadership, which is higher than all earlier ones. */
   long epoch();
 
   /**
-   * Runs a task now and then once in every period, on a thread of its own, until the leadership
-   * ends. One that throws runs again at its next time; one that takes longer than a period misses
-   * the times in between. Does nothing if the leadership is over.
+   * Runs a task immediately and then once per period, on a dedicated thread, until the leadership
+   * ends. An exception does not cancel later runs. If a run takes longer than the period, the
+   * missed runs are skipped. Does nothing if the leadership has ended.
    *
-   * @param period positive
+   * @param period the interval between runs; must be positive
    */
   void every(Duration period, Task task);
 
   /**
-   * Submits a command that is applied only if this leadership still lasts, see {@link
+   * Submits a command that is applied only if it is logged during this leadership. See {@link
    * ReplicatedLog#submitAs(long, byte[])}.
    */
   CompletableFuture<Receipt> submit(byte[] command);
 
-  /** The replicated state machine, for reads and commands that need no fence. */
+  /** Returns the log, for reads and for commands that need no fencing. */
   ReplicatedLog log();
 
-  /** Whether this replica knows that the leadership ended. */
+  /** Returns true if this replica knows that the leadership has ended. */
   boolean isOver();
 }

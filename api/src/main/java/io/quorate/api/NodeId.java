@@ -5,14 +5,14 @@ package io.quorate.api;
 import java.util.regex.Pattern;
 
 /**
- * Stable, configured name of one replica within its group; never a host or a port.
+ * The stable, configured name of a replica within its group. It is not a network address.
  *
- * @param value 1 to 64 letters, digits, dots, dashes or underscores
+ * @param value 1 to 64 letters, digits, dots, dashes or underscores, not starting with a dot
  */
 public record NodeId(String value) implements Comparable<NodeId> {
   private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
 
-  /** Refuses a name that would not survive as a folder name or a log field. */
+  /** Checks that the name is safe to use as a directory name and in log output. */
   public NodeId {
     if (!ALLOWED.matcher(value).matches()) {
       throw new IllegalArgumentException(

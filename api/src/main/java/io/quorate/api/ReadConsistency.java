@@ -5,31 +5,36 @@ package io.quorate.api;
 import java.time.Duration;
 
 /**
- * How fresh a read must be. The same four modes exist on every backend; what each costs differs and
- * is told in {@code docs/compare.md}.
+ * The consistency level of a read. Every backend supports the same four levels; {@code
+ * docs/compare.md} compares their costs.
  */
 public sealed interface ReadConsistency {
 
-  /** Sees every command acknowledged before the read began; asks the group, never the clock. */
+  /**
+   * Sees every command acknowledged before the read began. Contacts the group and does not depend
+   * on clocks.
+   */
   ReadConsistency LINEARIZABLE = new Linearizable();
 
   /**
-   * As {@link #LINEARIZABLE}, without asking the group while a time lease holds. True only while
-   * clocks run at nearly the same rate; refused unless the configuration turns leases on.
+   * Like {@link #LINEARIZABLE}, but does not contact the group while a lease is valid. This is
+   * correct only if clocks run at nearly the same rate. The read is rejected unless leases are
+   * enabled in the configuration.
    */
   ReadConsistency LEASE = new Lease();
 
   /**
-   * Served from the local state if the leader was heard within {@code maxStaleness}: sees every
-   * command that was acknowledged so long before the read began, or earlier.
+   * Returns a level that reads local state if the replica has heard from the leader within {@code
+   * maxStaleness}. The read sees every command acknowledged at least that long before it began.
    */
   static ReadConsistency bounded(Duration maxStaleness) {
     return new Bounded(maxStaleness);
   }
 
   /**
-   * Served from the local state once it includes command {@code minIndex} (0: whatever is there).
-   * With the index of the last {@link Receipt} this gives read-your-writes on any replica.
+   * Returns a level that reads local state once command {@code minIndex} has been applied, or
+   * immediately if {@code minIndex} is 0. Pass the index of your last {@link Receipt} to read your
+   * own writes on any replica.
    */
   static ReadConsistency local(long minIndex) {
     return new Local(minIndex);
@@ -43,7 +48,7 @@ public sealed interface ReadConsistency {
 
   /** See {@link #bounded(Duration)}. */
   record Bounded(Duration maxStaleness) implements ReadConsistency {
-    /** Refuses a bound that no replica could ever meet. */
+    /** Checks that the bound is positive. */
     public Bounded {
       if (maxStaleness.isNegative() || maxStaleness.isZero()) {
         throw new IllegalArgumentException("max staleness must be positive, was " + maxStaleness);
@@ -53,7 +58,7 @@ public sealed interface ReadConsistency {
 
   /** See {@link #local(long)}. */
   record Local(long minIndex) implements ReadConsistency {
-    /** Refuses negative indexes: 0 means no lower bound. */
+    /** Checks that the index is not negative. Zero means no lower bound. */
     public Local {
       if (minIndex < 0) {
         throw new IllegalArgumentException("min index must be 0 or more, was " + minIndex);

@@ -3,12 +3,13 @@
 package io.quorate.api;
 
 /**
- * Proof that a command was applied.
+ * The result and log position of an applied command.
  *
- * @param index ordinal of the command in the replicated log, from 1; the same on every replica.
+ * @param index the position of the command in the log, starting at 1 and the same on every replica.
  *     Pass it to {@link ReadConsistency#local(long)} to read your own write from any replica
- * @param epoch fencing number (Raft term, VR view, S3 epoch) of the log entry that carries it
- * @param result what {@link io.quorate.api.statemachine.StateMachine#apply} returned; not copied,
- *     do not modify
+ * @param epoch the epoch (Raft term, VR view, S3 epoch) of the command's log entry, usable as a
+ *     fencing token
+ * @param result the value returned by {@link io.quorate.api.statemachine.StateMachine#apply}; it is
+ *     not copied and must not be modified
  */
 public record Receipt(long index, long epoch, byte[] result) {}

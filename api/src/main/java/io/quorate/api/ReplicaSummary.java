@@ -5,38 +5,38 @@ package io.quorate.api;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** How a replica is: a picture of one moment. */
+/** The status of a replica at one point in time. */
 public interface ReplicaSummary {
-  /** The group to which it belongs. */
+  /** Returns the id of the replica's group. */
   GroupId group();
 
-  /** Its name in the group. */
+  /** Returns the id of the replica. */
   NodeId node();
 
-  /** Name of the protocol by which the group agrees. */
+  /** Returns the name of the consensus backend. */
   String backend();
 
-  /** What it is to its group. */
+  /** Returns the replica's role. */
   Role role();
 
-  /** Fencing number of the leadership that it knows (Raft term, VR view, S3 epoch). */
+  /** Returns the latest epoch (Raft term, VR view, S3 epoch) known to the replica. */
   long epoch();
 
-  /** Who leads, as far as it knows; itself, if it does. */
+  /** Returns the leader known to the replica, which may be the replica itself. */
   Optional<NodeId> leader();
 
-  /** Last command that its state machine has applied. */
+  /** Returns the index of the last command applied to the state machine. */
   long appliedIndex();
 
-  /** Whether a client that turns to it is served, by it or by the leader that it names. */
+  /** Returns true if the replica can serve clients or redirect them to a leader. */
   boolean isServed();
 
-  /** Whether it can do its part. */
+  /** Returns true if the replica is working normally. */
   boolean healthy();
 
-  /** One sentence: why it cannot do its part, or "ok". */
+  /** Returns "ok", or one sentence that explains why the replica is unhealthy. */
   String health();
 
-  /** What it has done since its start, by name. */
+  /** Returns the counters accumulated since the replica started, by name. */
   SortedMap<String, Long> counters();
 }

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One replicated state machine as its callers see it; the same on every backend, in the process of
- * a replica or remote.
+ * A client of a replicated state machine. The interface is the same for every backend, and for both
+ * in-process and remote clients.
  *
  * <pre>{@code
  * Session session = log.openSession().join();
@@ -16,16 +16,16 @@ import java.util.concurrent.CompletableFuture;
  * byte[] answer = log.read(query, ReadConsistency.LINEARIZABLE).join();
  * }</pre>
  *
- * <p>All methods return at once and may be called from any thread. Null is refused by an exception
- * on the spot. Every future ends: with a value, or a {@link
+ * <p>All methods are non-blocking and thread-safe. A null argument causes an immediate exception.
+ * Every future eventually completes, with either a value or a {@link
  * io.quorate.api.error.ConsensusException}.
  *
- * <p>Callbacks of futures may block: by default each runs on a thread of its own, in no particular
- * order. Clients can be configured otherwise. A thread that waits for a future may run the
- * callbacks of that one itself, as with every {@link CompletableFuture}.
+ * <p>Callbacks on the futures may block. Unless the client is configured otherwise, each runs on
+ * its own thread, in no particular order. As with any {@link CompletableFuture}, a thread that
+ * waits for a future may run that future's callbacks.
  *
- * <p>{@link CompletableFuture#cancel} ends the waiting, no more: a command that was not sent before
- * is never sent, one that was may be applied.
+ * <p>{@link CompletableFuture#cancel} does not undo a command. If the command has not been sent
+ * yet, it never will be; otherwise it may still be applied.
  */
 public interface ReplicatedLog extends AutoCloseable {
 
@@ -34,96 +34,96 @@ public interface ReplicatedLog extends AutoCloseable {
     return openSession(SessionOptions.DEFAULT);
   }
 
-  /** Opens a session; it exists once the future completes, and survives any restart of replicas. */
+  /** Opens a session. Once the future completes, the session survives any restart of replicas. */
   CompletableFuture<Session> openSession(SessionOptions options);
 
   /**
-   * As {@link #openSession(SessionOptions)}, for callers who have another time to wait than the
-   * client is configured with. An implementation without a notion of time may leave it out of
-   * account; so for the other methods.
+   * Opens a session with a custom timeout. Implementations that do not track time may ignore the
+   * timeout, here and in the other methods.
    *
-   * @param timeout positive
+   * @param timeout overrides the client's configured timeout; must be positive
    */
   default CompletableFuture<Session> openSession(SessionOptions options, Duration timeout) {
     return openSession(options);
   }
 
   /**
-   * Submits a command outside of any session: applied at least once, and more than once if a lost
-   * answer makes the client retry. Only for commands that do no harm when repeated.
+   * Submits a command without a session, with at-least-once semantics. If a response is lost, the
+   * client retries and the command may be applied again, so it must be idempotent.
    */
   CompletableFuture<Receipt> submitIdempotent(byte[] command);
 
-  /** As {@link #submitIdempotent(byte[])}, with a positive time to wait. */
+  /** Like {@link #submitIdempotent(byte[])}, with a custom timeout, which must be positive. */
   default CompletableFuture<Receipt> submitIdempotent(byte[] command, Duration timeout) {
     return submitIdempotent(command);
   }
 
   /**
-   * Submits a command that is applied only if it is logged in this epoch, and at most once: for
-   * whoever acts in the name of a leader, and must not once another one leads. If the answer is
-   * lost it is not sent again, and the outcome is indeterminate.
+   * Submits a command that is applied at most once, and only if it is logged in the given epoch.
+   * Use this for work done on behalf of a leader that must stop when the leader changes. If the
+   * response is lost, the command is not retried and its outcome is indeterminate.
    *
-   * @param epoch as a {@link Receipt} has it, or a leader's task
-   * @return fails with {@link io.quorate.api.error.NotLeader} if another epoch leads: then it is
-   *     surely not applied, and never will be
+   * @param epoch the required epoch, taken from a {@link Receipt} or a {@link Lead}
+   * @return a future that fails with {@link io.quorate.api.error.NotLeader} if the leader has a
+   *     different epoch, in which case the command is never applied
    */
   default CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
     throw new UnsupportedOperationException("this log knows nothing of epochs");
   }
 
   /**
-   * Submits once more what {@link Session#submitRepeatable} submitted, mostly in a process that has
-   * ended, and as the same command: it is applied now, unless it was before, and answered with the
-   * result of the one time. Its session lives on for this as long as it does without signs of life.
+   * Retries a command submitted with {@link Session#submitRepeatable}, typically by a process that
+   * has since exited. If the command was already applied, returns the original result; otherwise
+   * applies it now. This works until the command's session expires for lack of keep-alives.
    *
-   * <p>Repeat the oldest ticket of a session first: each waits some seconds for what was submitted
-   * before it, which is given up if nobody repeats it.
+   * <p>Repeat the tickets of a session oldest first. Each waits a few seconds for the session's
+   * earlier commands, which are abandoned if they are not repeated in that time.
    *
-   * @param ticket of the command, which it contains
-   * @return fails with {@link io.quorate.api.error.Indeterminate} if it cannot be told whether the
-   *     command was applied: the session has expired, say
-   * @throws IllegalArgumentException if the bytes are no ticket, or damaged
+   * @param ticket the ticket, which contains the command
+   * @return a future that fails with {@link io.quorate.api.error.Indeterminate} if the outcome
+   *     cannot be determined, for example because the session has expired
+   * @throws IllegalArgumentException if the ticket is invalid or corrupt
    */
   default CompletableFuture<Receipt> repeat(byte[] ticket) {
     throw new UnsupportedOperationException("this log takes no tickets");
   }
 
-  /** Asks the state machine; changes nothing. */
+  /** Runs a read-only query on the state machine. */
   CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency);
 
-  /** As {@link #read(byte[], ReadConsistency)}, with a positive time to wait. */
+  /** Like {@link #read(byte[], ReadConsistency)}, with a custom timeout, which must be positive. */
   default CompletableFuture<byte[]> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
     return read(query, consistency);
   }
 
   /**
-   * Begins to watch what the state machine {@linkplain
-   * io.quorate.api.statemachine.ApplyContext#publish publishes}: all events of the command with
-   * this index and of later ones. To go on after an event pass {@code event.index() + 1}.
+   * Watches the events that the state machine {@linkplain
+   * io.quorate.api.statemachine.ApplyContext#publish publishes}, starting with the command at the
+   * given index. To resume after an event, pass {@code event.index() + 1}.
    *
-   * <p>To know a state and all that changes it: have the state machine answer a query with the
-   * {@linkplain io.quorate.api.statemachine.QueryContext#index index} of the state it saw, and
-   * watch from the next one.
+   * <p>To read the state and then follow all changes to it, include the {@linkplain
+   * io.quorate.api.statemachine.QueryContext#index index} in the query result and watch from the
+   * next index.
    *
-   * @param fromIndex of a command that need not be there yet; 1: from the first one
+   * @param fromIndex the first command to watch, which need not exist yet; 1 is the start of the
+   *     log
    */
   default Watch watch(long fromIndex) {
     return watch(fromIndex, 0);
   }
 
   /**
-   * As {@link #watch(long)}, for state machines whose commands publish several events: to go on
-   * after one of them pass {@code event.index(), event.ordinal() + 1}.
+   * Like {@link #watch(long)}, for commands that publish several events. To resume after an event,
+   * pass {@code event.index(), event.ordinal() + 1}.
    */
   default Watch watch(long fromIndex, int fromOrdinal) {
     throw new UnsupportedOperationException("this log cannot be watched");
   }
 
   /**
-   * Ends all calls, each with what is known of it, and frees resources; sessions stay in the group
-   * until they expire.
+   * Closes this client and releases its resources. Pending calls complete with the outcome known so
+   * far. Sessions remain in the group until they expire.
    */
   @Override
   void close();

@@ -2,16 +2,16 @@
 
 package io.quorate.api;
 
-/** What a replica is to its group at the moment; the protocols' own words are mapped to these. */
+/** The current role of a replica. Each protocol's states map to these values. */
 public enum Role {
   /** Orders commands (Raft leader, VR primary, S3 leader). */
   LEADER,
   /** Follows a leader, or looks for one. */
   FOLLOWER,
-  /** Tries to become leader (Raft candidate, VR view change, S3 take-over). */
+  /** Tries to become the leader (Raft candidate, VR view change, S3 takeover). */
   CANDIDATE,
-  /** Restarted or repairing: takes part in no quorum until it is sure of its own log. */
+  /** Recovering or repairing its log, and excluded from quorums until the log can be trusted. */
   RECOVERING,
-  /** Stopped for good by a fault it must not work around; the status names the reason. */
+  /** Stopped permanently because it is unsafe to continue. The status gives the reason. */
   HALTED
 }

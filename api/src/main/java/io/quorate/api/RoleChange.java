@@ -5,10 +5,10 @@ package io.quorate.api;
 import java.util.Optional;
 
 /**
- * Where a replica stands in its group from now on.
+ * A change in a replica's role, epoch or known leader.
  *
- * @param epoch fencing number (Raft term, VR view, S3 epoch); never goes back
- * @param leader empty while none is known
- * @param reason for operators: why it changed
+ * @param epoch the current epoch (Raft term, VR view, S3 epoch); never decreases
+ * @param leader the leader, or empty if unknown
+ * @param reason a human-readable reason for the change
  */
 public record RoleChange(Role role, long epoch, Optional<NodeId> leader, String reason) {}

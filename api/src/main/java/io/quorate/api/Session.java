@@ -8,73 +8,76 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A caller whose commands are applied exactly once, whatever is lost, repeated or retried.
+ * A client session whose commands are applied exactly once, despite lost, duplicated or retried
+ * messages.
  *
- * <p>The group keeps the session in its replicated state: a command is known by the session and the
- * number that the session gives it, and a repeated one is answered with the first result. Safe for
- * use by several threads. What holds for the futures of a {@link ReplicatedLog} holds here.
+ * <p>The session is part of the replicated state. Each command is identified by its session and a
+ * sequence number, and a duplicate receives the original result.
+ *
+ * <p>Implementations are thread-safe. Futures behave as described in {@link ReplicatedLog}.
  */
 public interface Session extends AutoCloseable {
 
-  /** Index of the command that opened the session; unique in the group for ever. */
+  /** Returns the index of the command that opened the session. The group never reuses this id. */
   long id();
 
   /**
-   * Submits one command, which is sent again, as the same one, until it is answered.
+   * Submits a command and retries it, with the same sequence number, until a response arrives.
    *
-   * <p>If there is no answer in time, the future ends; its outcome tells whether the command can
-   * have been applied. If so, the session goes on sending it until it knows, since later commands
-   * may have to wait for it. To submit it once more is another command, which may be applied as
-   * well.
+   * <p>On timeout the future fails, and the exception's outcome indicates whether the command may
+   * have been applied. If so, the session keeps retrying until the outcome is known, because later
+   * commands may have to wait for it. Calling this method again creates a new command, and both may
+   * be applied.
    *
-   * @param command at most the configured {@code limits.command} bytes; not copied, do not modify
-   *     before the future completes, and never after {@link CompletableFuture#cancel}
-   * @return a receipt once the command is committed, durable as the backend promises, and applied;
-   *     or a {@link io.quorate.api.error.ConsensusException} whose outcome tells whether it can
-   *     have been applied
+   * @param command at most {@code limits.command} bytes. The array is not copied: do not modify it
+   *     before the future completes, or at any time after {@link CompletableFuture#cancel}
+   * @return a future that completes once the command is committed, as durable as the backend
+   *     guarantees, and applied; or fails with a {@link io.quorate.api.error.ConsensusException}
    */
   CompletableFuture<Receipt> submit(byte[] command);
 
   /**
-   * As {@link #submit(byte[])}, for callers who have another time to wait than the client is
-   * configured with. An implementation without a notion of time may leave it out of account.
+   * Like {@link #submit(byte[])}, with a custom timeout. Implementations that do not track time may
+   * ignore the timeout.
    *
-   * @param timeout positive
+   * @param timeout overrides the client's configured timeout; must be positive
    */
   default CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
     return submit(command);
   }
 
   /**
-   * Submits many commands at once: as if each was submitted in turn, but in one go, and however
-   * many there are. Those for which there is no room yet wait for answers to the first ones.
+   * Submits any number of commands in one call, as if each were submitted in turn. Commands beyond
+   * the in-flight limit wait for earlier ones to complete.
    *
-   * <p>They are applied in the order of the list, unless the session has none, and each for itself:
-   * commands of others may come in between, and one that fails holds up none of the rest. What is
-   * to be applied as a whole must be one command.
+   * <p>The commands are applied in list order, unless the session is unordered. The batch is not
+   * atomic: other commands may be interleaved, and a failed command does not block the rest. Use a
+   * single command for changes that must be atomic.
    *
-   * @return an answer for each command, in the order of the list
+   * @return one future per command, in list order
    */
   default List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands) {
     return commands.stream().map(this::submit).toList();
   }
 
   /**
-   * As {@link #submit(byte[])}, for a command whose outcome must be known even if this process
-   * dies: another one has it from {@link ReplicatedLog#repeat}. Whoever holds the ticket can have
-   * the command applied, so it never ends as {@code NOT_APPLIED} once {@code keep} was called.
+   * Submits a command whose outcome can be recovered with {@link ReplicatedLog#repeat} if this
+   * process crashes. Otherwise it behaves like {@link #submit(byte[])}. Any holder of the ticket
+   * can cause the command to be applied, so the outcome is never {@code NOT_APPLIED} once {@code
+   * keep} has been called.
    *
-   * @param keep is given a ticket before the command leaves, and stores it where it survives;
-   *     called by this thread. Later commands of the session wait for it. If it throws, the command
-   *     is never sent, and the exception is that of this method
+   * @param keep receives the ticket on the calling thread before the command is sent, and must
+   *     store it durably. Later commands of the session wait for it. If it throws, the command is
+   *     not sent and the exception propagates to the caller
    */
   default CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep) {
     throw new UnsupportedOperationException("this session gives no tickets");
   }
 
   /**
-   * Ends the session in the group, so that it need not expire. Commands that may have been sent end
-   * as {@link io.quorate.api.error.Indeterminate}, others as surely not applied.
+   * Removes the session from the group without waiting for it to expire. Pending commands that may
+   * have been sent fail with {@link io.quorate.api.error.Indeterminate}; the others fail with the
+   * outcome {@code NOT_APPLIED}.
    */
   @Override
   void close();

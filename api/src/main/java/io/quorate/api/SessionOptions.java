@@ -5,29 +5,29 @@ package io.quorate.api;
 import java.time.Duration;
 
 /**
- * How a session behaves; agreed with the group when the session opens.
+ * Options of a session, fixed when it is opened.
  *
- * @param order whether commands take effect in the order in which they were submitted
- * @param expireAfter consensus time without a sign of life after which the group forgets the
- *     session; {@link #GROUP_EXPIRY} leaves it to the group
+ * @param order whether commands are applied in submission order
+ * @param expireAfter how long the session survives without commands or keep-alives, in consensus
+ *     time; {@link #GROUP_EXPIRY} selects the group's default
  */
 public record SessionOptions(Order order, Duration expireAfter) {
 
   /** Order of the commands of one session. */
   public enum Order {
-    /** Commands are applied in the order of the {@code submit} calls, whatever is retried. */
+    /** Commands are applied in the order of the {@code submit} calls, even if some are retried. */
     SUBMISSION,
     /** Commands are applied in any order; a lost one does not hold up the others. */
     NONE
   }
 
-  /** The expiry that the group is configured with: {@code sessions.expire-after}, an hour. */
+  /** Selects the group's {@code sessions.expire-after} setting, which defaults to one hour. */
   public static final Duration GROUP_EXPIRY = Duration.ZERO;
 
-  /** In order of submission, forgotten after as much silence as the group is configured with. */
+  /** Submission order and the group's default expiry. */
   public static final SessionOptions DEFAULT = new SessionOptions(Order.SUBMISSION, GROUP_EXPIRY);
 
-  /** Refuses an expiry below a second: keep-alives could not hold such a session. */
+  /** Rejects an expiry below one second, which is too short for keep-alives to be reliable. */
   public SessionOptions {
     if (!expireAfter.equals(GROUP_EXPIRY) && expireAfter.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("expireAfter must be at least 1 s, was " + expireAfter);

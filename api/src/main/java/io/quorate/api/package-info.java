@@ -1,12 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: What users of Quorate compile against: the replicated log, sessions, receipts and read
- * modes.
+ * API: The replicated log, sessions, receipts and read consistency levels.
  *
- * <p>Starting points: {@link io.quorate.api.ReplicatedLog} for callers, {@link
- * io.quorate.api.statemachine.StateMachine} for authors of a replicated service, {@link
- * io.quorate.api.error.ConsensusException} for what can go wrong and what it means for the command.
+ * <p>Starting points: {@link io.quorate.api.ReplicatedLog} for clients, {@link
+ * io.quorate.api.statemachine.StateMachine} for implementing a replicated service, and {@link
+ * io.quorate.api.error.ConsensusException} for error handling.
  */
 @NullMarked
 package io.quorate.api;

@@ -22,8 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads CBOR (RFC 8949) that others may have written. Everything malformed is an {@link
- * IllegalArgumentException}, and no length is believed that the bytes do not bear out.
+ * Reads untrusted CBOR (RFC 8949). Malformed input causes an {@link IllegalArgumentException}, and
+ * every length is checked against the remaining input.
  */
 final class CborReader {
   private static final String[] KINDS = {
@@ -35,22 +35,22 @@ final class CborReader {
   private int at;
   private int depth;
 
-  /** What follows the major type of the value that was begun. */
+  /** The additional information (low five bits) of the current item's first byte. */
   private int info;
 
   private long argument;
 
   /**
-   * Begins with the first byte.
+   * Creates a reader positioned at the first byte.
    *
-   * @param lenient whether components that nobody here knows are passed over
+   * @param lenient whether to skip unknown record components
    */
   CborReader(byte[] bytes, boolean lenient) {
     this.bytes = bytes;
     this.lenient = lenient;
   }
 
-  /** How much to reserve for so many elements, which may not be there. */
+  /** Returns an initial capacity, capped because the declared count is untrusted. */
   static int capacity(int count) {
     return Math.min(count, 1024);
   }
@@ -72,7 +72,7 @@ final class CborReader {
     }
   }
 
-  /** Takes a null, if it is what comes next. */
+  /** Consumes the next item and returns true if it is null. */
   boolean nothing() {
     boolean isNull = at < bytes.length && bytes[at] == (byte) (SIMPLE << 5 | NULL);
     at += isNull ? 1 : 0;
@@ -126,9 +126,9 @@ final class CborReader {
   }
 
   /**
-   * A number with a fraction.
+   * Reads a floating-point number.
    *
-   * @param wide whether it may need 64 bits
+   * @param wide whether to accept double precision
    */
   double real(boolean wide) {
     int major = head();
@@ -145,7 +145,7 @@ final class CborReader {
         wide ? "a floating-point number" : "a floating-point number of 32 bits", major);
   }
 
-  /** Components follow that this version of the record does not have. */
+  /** Skips trailing components unknown to this version of the record, or throws if strict. */
   void unknown(int count, String record, int known) {
     if (!lenient) {
       throw new IllegalArgumentException(
@@ -172,7 +172,7 @@ final class CborReader {
           skip();
         }
       }
-      default -> {} // the head was all of it
+      default -> {} // the item has no content after its head
     }
     leave();
   }
@@ -185,7 +185,7 @@ final class CborReader {
     return checked(major);
   }
 
-  /** The argument as a length that the remaining bytes can hold. */
+  /** Returns the argument as a length, after checking it against the remaining input. */
   private int checked(int major) {
     int left = bytes.length - at;
     if (argument < 0 || argument > (major == MAP ? left / 2 : left)) {

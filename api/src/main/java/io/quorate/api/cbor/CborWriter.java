@@ -24,14 +24,14 @@ final class CborWriter {
   static final int FLOAT = 26;
   static final int DOUBLE = 27;
 
-  /** How deep values may lie in others; what is deeper could not be read without risk. */
+  /** The maximum nesting depth, which protects readers from stack overflow. */
   static final int DEPTH_MAX = 200;
 
   private byte[] buffer = new byte[64];
   private int length;
   private int depth;
 
-  /** A writer for a part that is copied into this one later. */
+  /** Returns a writer for a nested item that is later copied into this writer. */
   CborWriter within() {
     CborWriter part = new CborWriter();
     part.depth = depth;
@@ -119,7 +119,7 @@ final class CborWriter {
     }
   }
 
-  /** The next bytes, to be filled. */
+  /** Reserves the next bytes of the buffer for the caller to fill. */
   private ByteBuffer room(int bytes) {
     int from = length;
     length = Math.addExact(length, bytes);

@@ -5,7 +5,7 @@ package io.quorate.api.cbor;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Enums: the name of the constant. */
+/** Encodes an enum constant as its name. */
 final class EnumFormat extends Format {
   private final Map<String, Object> constants = new TreeMap<>();
 

@@ -5,10 +5,9 @@ package io.quorate.api.cbor;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How the values of one type are written. */
+/** The CBOR encoding of one type. */
 abstract class Format {
 
-  /** Writes a value. */
   abstract void write(CborWriter out, Object value);
 
   /** Reads what {@link #write} wrote; throws {@link IllegalArgumentException} on anything else. */
@@ -26,7 +25,7 @@ abstract class Format {
     return in.nothing() ? null : read(in);
   }
 
-  /** What a component of this type is in bytes that do not have it. */
+  /** Returns the default value for a record component that is missing from the input. */
   @Nullable Object absent() {
     return null;
   }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the formats of a type and of all that it consists of. */
+/** Builds the format of a type and, recursively, of its components. */
 final class Formats {
   private static final String CHOICE =
       "components may be primitives, String, byte[], enums, BigInteger, BigDecimal, UUID, Instant,"
@@ -63,7 +63,7 @@ final class Formats {
 
   private RecordFormat record(TypeUse use) {
     RecordFormat format = new RecordFormat(use.type());
-    made.put(use, format); // its components may have the same type again
+    made.put(use, format); // register first, because the type may be recursive
     List<RecordFormat.Part> parts = new ArrayList<>();
     for (RecordComponent component : use.type().getRecordComponents()) {
       String place = use.type().getSimpleName() + "." + component.getName();

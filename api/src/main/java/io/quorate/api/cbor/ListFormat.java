@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, in their order. */
+/** Encodes a list as a CBOR array. */
 final class ListFormat extends Format {
   private final Format element;
 

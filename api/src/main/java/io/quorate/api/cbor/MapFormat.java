@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Maps, in the order of the encoded keys, whatever order the map has. */
+/** Encodes a map sorted by encoded key, regardless of its iteration order. */
 final class MapFormat extends Format {
   private final Format key;
   private final Format value;

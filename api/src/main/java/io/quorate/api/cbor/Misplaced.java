@@ -2,7 +2,7 @@
 
 package io.quorate.api.cbor;
 
-/** Something is wrong with one component: says which. */
+/** Wraps an error with the name of the record component that caused it. */
 final class Misplaced extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

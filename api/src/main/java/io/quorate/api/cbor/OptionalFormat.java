@@ -5,7 +5,7 @@ package io.quorate.api.cbor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Optionals: their value, or null. */
+/** Encodes an optional as its value, or as null if it is empty. */
 final class OptionalFormat extends Format {
   private final Format value;
 

@@ -15,16 +15,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records: a list of their components, without those at the end that are zero, null or empty. So a
- * record to which a component was added looks as before until that one is used.
+ * Encodes a record as a list of its components, omitting trailing ones that are zero, null or
+ * empty. Appending a component therefore does not change the encoding until it is used.
  */
 final class RecordFormat extends Format {
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
   /**
-   * One component.
+   * A record component.
    *
-   * @param place its name, with that of the record
+   * @param place the component name, qualified by the record name
    */
   record Part(String place, MethodHandle accessor, Format format) {}
 
@@ -86,7 +86,7 @@ final class RecordFormat extends Format {
   /**
    * Writes a record.
    *
-   * @param kind which of several types it has; null if there is only one
+   * @param kind the subtype name if it is written as a sealed interface, otherwise null
    */
   void write(CborWriter out, @Nullable String kind, Object value) {
     @Nullable Object[] values = new @Nullable Object[parts.length];

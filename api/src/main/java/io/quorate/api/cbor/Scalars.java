@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Formats of what does not consist of other values. */
+/** Formats of scalar types. */
 final class Scalars {
   private static final int A_SECOND = 1_000_000_000;
   private static final Map<Class<?>, Format> FORMATS = new HashMap<>();
@@ -100,7 +100,7 @@ final class Scalars {
         new ScalarFormat<>(box, write, read) {
           @Override
           Object readOrNull(CborReader in) {
-            return read(in); // refuses null
+            return read(in); // rejects null
           }
 
           @Override

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Sealed interfaces: the simple name of the record, and its components. */
+/** Encodes a value of a sealed interface as the record's simple name and its components. */
 final class SealedFormat extends Format {
   private record Kind(String name, RecordFormat format) {}
 

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sets: a list in the order of the encoded elements, whatever order the set has. */
+/** Encodes a set as a list sorted by encoded element, regardless of its iteration order. */
 final class SetFormat extends Format {
   private final Format element;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Elements of a set or a map, put into an order that does not depend on where they come from. */
+/** Sorts set elements or map entries by their encoding, so that the output is deterministic. */
 final class SortedItems {
   private final CborWriter out;
   private final Map<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);

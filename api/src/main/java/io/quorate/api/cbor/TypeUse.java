@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type as it is used somewhere, with whatever its variables stand for there.
+ * A type with its resolved type arguments.
  *
- * @param type without its arguments
- * @param arguments none if it has no variables, or was used as if it had none
+ * @param type the raw type
+ * @param arguments the type arguments; empty for a non-generic or raw type
  */
 public record TypeUse(Class<?> type, List<TypeUse> arguments) {
   private static final TypeUse ANYTHING = of(Object.class);
@@ -26,7 +26,7 @@ public record TypeUse(Class<?> type, List<TypeUse> arguments) {
     return new TypeUse(type, List.of());
   }
 
-  /** Finds out what a type is; variables that are not known may stand for anything. */
+  /** Resolves a type. Unknown type variables resolve to {@code Object}. */
   static TypeUse of(Type type, Map<TypeVariable<?>, TypeUse> known) {
     return switch (type) {
       case Class<?> plain -> of(plain);
@@ -43,7 +43,7 @@ public record TypeUse(Class<?> type, List<TypeUse> arguments) {
     };
   }
 
-  /** What the variables of the type stand for. */
+  /** Maps each type variable to its argument. */
   Map<TypeVariable<?>, TypeUse> variables() {
     Map<TypeVariable<?>, TypeUse> variables = new HashMap<>();
     for (int i = 0; i < arguments.size(); i++) {
@@ -52,7 +52,7 @@ public record TypeUse(Class<?> type, List<TypeUse> arguments) {
     return variables;
   }
 
-  /** How this type uses one that it extends or implements; null if it does neither. */
+  /** Returns the given supertype with resolved arguments, or null if it is not a supertype. */
   public @Nullable TypeUse as(Class<?> supertype) {
     if (type.equals(supertype)) {
       return this;

@@ -5,16 +5,16 @@ package io.quorate.api.effect;
 import java.time.Duration;
 
 /**
- * One attempt at an {@link Effect}.
+ * One attempt to execute an {@link Effect}.
  *
- * @param key names the effect wherever and however often it is attempted, and no other one ever;
- *     printable ASCII without spaces
- * @param epoch fencing number of the leader that attempts it: a receiver that refuses lower ones
- *     than it has seen is safe from leaders that do not know yet that they were replaced. It does
- *     not identify a repeated attempt; only the key does
- * @param number of this attempt, from 1; attempts that nobody could note are not counted
- * @param last whether a failure of this one makes the effect a dead letter. A handler that can
- *     answer for it may return a command that says so instead
- * @param timeout within which the handler must end
+ * @param key the idempotency key: unique to the effect and the same for all its attempts, on every
+ *     replica; printable ASCII without spaces
+ * @param epoch the leader's fencing token. A receiver can exclude stale leaders by rejecting any
+ *     epoch lower than the highest it has seen. Only the key, not the epoch, identifies duplicates
+ * @param number the attempt number, starting at 1; attempts whose outcome was never logged are not
+ *     counted
+ * @param last whether a failure turns the effect into a dead letter. To avoid that, the handler may
+ *     return a command that reports the failure to the state machine
+ * @param timeout the time limit for the handler
  */
 public record Attempt(String key, long epoch, int number, boolean last, Duration timeout) {}

@@ -5,19 +5,19 @@ package io.quorate.api.effect;
 import java.util.Objects;
 
 /**
- * Something to be done outside of the group, see {@link
+ * A side effect to execute outside the group. See {@link
  * io.quorate.api.statemachine.ApplyContext#emit}.
  *
- * @param type names the handler that does it; 1 to {@value #NAME_CHARS_MAX} characters
- * @param key effects of one type and key are done one after the other, in the order in which they
- *     were emitted; empty: no order is needed. At most {@value #NAME_CHARS_MAX} characters
- * @param payload what the handler is told; not modified afterwards
+ * @param type selects the handler; 1 to {@value #NAME_CHARS_MAX} characters
+ * @param key the ordering key, at most {@value #NAME_CHARS_MAX} characters. Effects with the same
+ *     type and key run one at a time, in the order emitted. An empty key means unordered
+ * @param payload the data passed to the handler; must not be modified afterwards
  */
 public record Effect(String type, String key, byte[] payload) {
-  /** Most characters in a type or a key. */
+  /** The maximum length of a type or key, in characters. */
   public static final int NAME_CHARS_MAX = 256;
 
-  /** Refuses names that are too long, and a type without a name. */
+  /** Checks that the type is not empty and that neither type nor key is too long. */
   public Effect {
     Objects.requireNonNull(payload, "payload");
     if (type.isEmpty() || type.length() > NAME_CHARS_MAX) {
@@ -33,12 +33,12 @@ public record Effect(String type, String key, byte[] payload) {
     }
   }
 
-  /** One that waits for earlier ones of the same type and key. */
+  /** Creates an effect that runs after earlier effects with the same type and key. */
   public static Effect of(String type, String key, byte[] payload) {
     return new Effect(type, key, payload);
   }
 
-  /** One that waits for no other. */
+  /** Creates an unordered effect. */
   public static Effect of(String type, byte[] payload) {
     return new Effect(type, "", payload);
   }

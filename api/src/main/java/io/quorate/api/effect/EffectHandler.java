@@ -5,25 +5,25 @@ package io.quorate.api.effect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does in the world outside what {@link Effect}s of one type ask for. Runs on the leader only, each
- * call on a thread of its own, which may block.
+ * Executes the {@link Effect}s of one type. Handlers run only on the leader. Each call has its own
+ * thread and may block.
  *
- * <p>The same effect may be handled again, by this leader or the next one, whenever nobody could
- * note that it was done. Every attempt has the same {@link Attempt#key()}, so that the receiver can
- * tell a repetition; see the package for what that comes to.
+ * <p>If the completion of an effect could not be logged, this leader or the next one executes it
+ * again. Every attempt has the same {@link Attempt#key()}, so the receiver can detect duplicates.
+ * The package documentation describes the resulting guarantees.
  */
 @FunctionalInterface
 public interface EffectHandler {
 
   /**
-   * Does it. Returning means done. Any exception means that this attempt failed, and there will be
-   * another after a pause, until the attempts are used up: then the effect is a dead letter, which
-   * waits for an operator. {@link GivenUp} makes it one at once.
+   * Executes the effect. A normal return marks it as complete. An exception fails this attempt, and
+   * the effect is retried with backoff. When no attempts remain, or if the exception is {@link
+   * GivenUp}, the effect becomes a dead letter and waits for an operator.
    *
-   * <p>Interrupted when the time is up, or when this replica no longer leads.
+   * <p>The thread is interrupted on timeout, or when this replica loses leadership.
    *
-   * @return a command for the state machine, such as the receiver's answer; it is applied exactly
-   *     once, together with the note that the effect is done. Null: there is nothing to tell
+   * @return a command for the state machine, such as the receiver's response, or null for none. It
+   *     is applied exactly once, atomically with the completion of the effect
    */
   byte @Nullable [] handle(byte[] payload, Attempt attempt) throws Exception;
 }

@@ -5,26 +5,26 @@ package io.quorate.api.effect;
 import java.time.Duration;
 
 /**
- * How the effects of one type are attempted.
+ * Concurrency, timeout and retry options for one effect type.
  *
- * @param atOnce most attempts under way at a time
- * @param timeout of one attempt
- * @param attempts after which an effect that always fails is a dead letter
- * @param firstPause after the first failure; each further one is twice as long
- * @param longestPause that a pause grows to
+ * @param atOnce the maximum number of concurrent attempts
+ * @param timeout the time limit for each attempt
+ * @param attempts the number of failed attempts after which an effect becomes a dead letter
+ * @param firstPause the backoff after the first failure, which doubles with each further failure
+ * @param longestPause the maximum backoff
  */
 public record EffectOptions(
     int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
 
   /**
-   * 8 at a time, 30 s each, 25 attempts with pauses from 200 ms to 5 minutes: some 70 minutes in
-   * all.
+   * The defaults: 8 concurrent attempts, a 30 s timeout, and 25 attempts with a backoff from 200 ms
+   * to 5 minutes (about 70 minutes in total).
    */
   public static final EffectOptions DEFAULT =
       new EffectOptions(
           8, Duration.ofSeconds(30), 25, Duration.ofMillis(200), Duration.ofMinutes(5));
 
-  /** Refuses what would never be attempted. */
+  /** Checks that all counts and durations are positive. */
   public EffectOptions {
     if (atOnce < 1 || attempts < 1) {
       throw new IllegalArgumentException(
@@ -35,22 +35,22 @@ public record EffectOptions(
     positive(longestPause, "longestPause");
   }
 
-  /** The same, with so many attempts under way at a time. */
+  /** Returns a copy with the given maximum number of concurrent attempts. */
   public EffectOptions withAtOnce(int most) {
     return new EffectOptions(most, timeout, attempts, firstPause, longestPause);
   }
 
-  /** The same, with another time for each attempt. */
+  /** Returns a copy with the given timeout per attempt. */
   public EffectOptions withTimeout(Duration time) {
     return new EffectOptions(atOnce, time, attempts, firstPause, longestPause);
   }
 
-  /** The same, with another number of attempts and other pauses between them. */
+  /** Returns a copy with the given attempt limit, initial backoff and maximum backoff. */
   public EffectOptions withAttempts(int most, Duration first, Duration longest) {
     return new EffectOptions(atOnce, timeout, most, first, longest);
   }
 
-  /** Pause after the failure of an attempt. */
+  /** Returns the backoff after the given attempt fails. Attempts are numbered from 1. */
   public Duration pauseAfter(int attempt) {
     Duration pause = firstPause;
     for (int i = 1; i < attempt && pause.compareTo(longestPause) < 0; i++) {

@@ -2,16 +2,19 @@
 
 package io.quorate.api.effect;
 
-/** Thrown by an {@link EffectHandler}: no further attempt is of use, an operator must look. */
+/**
+ * Thrown by an {@link EffectHandler} to report a permanent failure. The effect becomes a dead
+ * letter and waits for an operator.
+ */
 public final class GivenUp extends Exception {
   private static final long serialVersionUID = 1;
 
-  /** Says why, for the operator. */
+  /** Creates an exception with a message for the operator. */
   public GivenUp(String message) {
     super(message);
   }
 
-  /** Says why, for the operator. */
+  /** Creates an exception with a message for the operator and a cause. */
   public GivenUp(String message, Throwable cause) {
     super(message, cause);
   }

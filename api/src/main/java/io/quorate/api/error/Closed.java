@@ -6,7 +6,7 @@ package io.quorate.api.error;
 public final class Closed extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public Closed(String message) {
     super(message);
   }

@@ -3,13 +3,14 @@
 package io.quorate.api.error;
 
 /**
- * The state machine threw on this command, on every replica alike; its state is what it left
- * behind. Or it threw on a query, which changed nothing.
+ * The state machine threw an exception while handling a command or query. A command fails the same
+ * way on every replica, and changes made before the exception are not rolled back. A failed query
+ * changes nothing.
  */
 public final class CommandFailed extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public CommandFailed(String message) {
     super(message);
   }

@@ -2,11 +2,11 @@
 
 package io.quorate.api.error;
 
-/** The command or its result exceeds a configured limit; nothing was logged. */
+/** The request exceeds a configured size limit and was not logged. */
 public final class CommandTooLarge extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public CommandTooLarge(String message) {
     super(message);
   }

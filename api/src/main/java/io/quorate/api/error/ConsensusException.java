@@ -3,10 +3,10 @@
 package io.quorate.api.error;
 
 /**
- * A command or a read that did not end with a result. {@link #outcome()} is the part to act on.
+ * The failure of a command or read. Use {@link #outcome()} to decide whether a retry is safe.
  *
- * <p>Carries no stack trace of its own: it describes an answer of the group, not a place in the
- * code.
+ * <p>These exceptions have no stack trace, because they describe a response from the group rather
+ * than a location in the code.
  */
 public abstract sealed class ConsensusException extends RuntimeException
     permits Closed,
@@ -24,16 +24,16 @@ public abstract sealed class ConsensusException extends RuntimeException
 
   private static final long serialVersionUID = 1L;
 
-  /** What became of the command. */
+  /** Whether the command was applied. */
   public enum Outcome {
-    /** It took effect (its result may be an error, or be gone). */
+    /** The command was applied, but it failed or its result is unavailable. */
     APPLIED,
-    /** It surely took no effect, and will not: trying again is safe, even without a session. */
+    /** The command was not applied and never will be. A retry is safe, even without a session. */
     NOT_APPLIED,
     /**
-     * It may have taken effect, or still will. Submitted again it may take effect twice, in the
-     * same session, too: read first what became of it, or submit only what does no harm when
-     * repeated.
+     * The command may have been applied, or may be applied later. Submitting it again may apply it
+     * twice, even in the same session. Check its effect with a read first, or retry only idempotent
+     * commands.
      */
     INDETERMINATE
   }
@@ -43,8 +43,8 @@ public abstract sealed class ConsensusException extends RuntimeException
   }
 
   /**
-   * What became of the command. A read changes nothing and may always be repeated; it ends as
-   * {@link Outcome#NOT_APPLIED}, or as {@link CommandFailed} if the state machine threw on it.
+   * Returns whether the command was applied. A read is always safe to retry. Its outcome is {@link
+   * Outcome#NOT_APPLIED}, unless the state machine threw, which causes {@link CommandFailed}.
    */
   public abstract Outcome outcome();
 }

@@ -3,8 +3,8 @@
 package io.quorate.api.error;
 
 /**
- * Events that a watch wanted are no longer kept: read the state, and go on with the events after
- * the index that it was read at. It has what they said.
+ * The events requested by a watch are no longer retained. To recover, read the current state, which
+ * reflects the missed events, and watch from the index after that read.
  */
 public final class EventsGone extends ConsensusException {
   private static final long serialVersionUID = 1L;
@@ -12,17 +12,16 @@ public final class EventsGone extends ConsensusException {
   private final long firstIndex;
 
   /**
-   * Says which are there.
+   * Creates an exception with the given message and oldest available index.
    *
-   * @param firstIndex of the first command all of whose events are kept, and those of all later
-   *     ones
+   * @param firstIndex the lowest command index from which all events are retained
    */
   public EventsGone(String message, long firstIndex) {
     super(message);
     this.firstIndex = firstIndex;
   }
 
-  /** Index from which on all events are there. */
+  /** Returns the lowest command index from which all events are retained. */
   public long firstIndex() {
     return firstIndex;
   }

@@ -2,11 +2,11 @@
 
 package io.quorate.api.error;
 
-/** The replica stopped itself because of a fault that it must not work around; ask another one. */
+/** The replica has halted because it is unsafe to continue. Try another replica. */
 public final class Halted extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public Halted(String message) {
     super(message);
   }

@@ -3,13 +3,13 @@
 package io.quorate.api.error;
 
 /**
- * Nobody can tell yet whether the command took effect: the answer, the connection or the leader was
- * lost on the way, or there was no more time to wait. Submitted again it may take effect twice.
+ * The outcome of the command is unknown, because the call timed out or the response, connection or
+ * leader was lost. Submitting the command again may apply it twice.
  */
 public final class Indeterminate extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public Indeterminate(String message) {
     super(message);
   }

@@ -6,7 +6,10 @@ import io.quorate.api.NodeId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** No replica that leads the group could be reached in time; the command was not logged. */
+/**
+ * No leader was reachable in time, or the leader is not in the epoch that the command requires. The
+ * command was not applied.
+ */
 public final class NotLeader extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
@@ -14,16 +17,16 @@ public final class NotLeader extends ConsensusException {
   private final @Nullable NodeId leader;
 
   /**
-   * Says who leads.
+   * Creates an exception with the given message and leader hint.
    *
-   * @param leader the leader as far as the replica knows
+   * @param leader the leader known to the replica, or null
    */
   public NotLeader(String message, @Nullable NodeId leader) {
     super(message);
     this.leader = leader;
   }
 
-  /** The leader as far as the replica that was asked knows. */
+  /** Returns the leader known to the contacted replica, if any. */
   public Optional<NodeId> leader() {
     return Optional.ofNullable(leader);
   }

@@ -4,23 +4,23 @@ package io.quorate.api.error;
 
 import java.time.Duration;
 
-/** A limit was reached before anything was logged: the command was surely not applied. */
+/** The command was rejected because a limit was reached. It was neither logged nor applied. */
 public final class Overloaded extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
   private final Duration retryAfter;
 
   /**
-   * Names the limit.
+   * Creates an exception whose message names the limit.
    *
-   * @param retryAfter how long to wait before trying again makes sense
+   * @param retryAfter the suggested delay before a retry
    */
   public Overloaded(String message, Duration retryAfter) {
     super(message);
     this.retryAfter = retryAfter;
   }
 
-  /** How long to wait before trying again makes sense. */
+  /** Returns the suggested delay before a retry. */
   public Duration retryAfter() {
     return retryAfter;
   }

@@ -3,15 +3,17 @@
 package io.quorate.api.error;
 
 /**
- * The read could not be served as fresh as asked, or not in time: no leader, leases off, or the
- * bound not met. Also ends any other call that a replica rejects without logging it: a command that
- * cannot be decoded or needs a later version, a missing access right, or a call that the replica's
- * release does not know.
+ * The read could not be served in time at the requested consistency level: there is no leader,
+ * leases are disabled, or the replica is too far behind.
+ *
+ * <p>Also used for any other call that a replica rejects without logging it: a command that cannot
+ * be decoded or needs a later version, a missing permission, or a call that the replica's release
+ * does not support.
  */
 public final class ReadRefused extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public ReadRefused(String message) {
     super(message);
   }

@@ -2,11 +2,14 @@
 
 package io.quorate.api.error;
 
-/** The command took effect earlier, and its result is no longer kept. */
+/**
+ * The command was applied, but its result is unavailable. For example, the result is no longer
+ * retained or cannot be decoded.
+ */
 public final class ResultDropped extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public ResultDropped(String message) {
     super(message);
   }

@@ -3,13 +3,13 @@
 package io.quorate.api.error;
 
 /**
- * The group does not know the session, or has forgotten it: this command was not applied. Those in
- * flight before may have been.
+ * The session is unknown or has expired. This command was not applied, but earlier in-flight
+ * commands may have been.
  */
 public final class SessionExpired extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what happened and what to do. */
+  /** Creates an exception with the given message. */
   public SessionExpired(String message) {
     super(message);
   }

@@ -3,13 +3,13 @@
 package io.quorate.api.error;
 
 /**
- * The group holds as many sessions as it may: none was opened. Waiting is of little use, since
- * sessions live for long; close some, or raise {@code sessions.max}.
+ * The session was not opened because the group has reached its session limit. Sessions are
+ * long-lived, so retrying rarely helps. Close some sessions or raise {@code sessions.max}.
  */
 public final class TooManySessions extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the limit and what to do. */
+  /** Creates an exception with the given message. */
   public TooManySessions(String message) {
     super(message);
   }

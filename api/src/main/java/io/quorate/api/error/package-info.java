@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: What a caller can be told instead of a result.
+ * API: Exceptions for failed commands and reads.
  *
- * <p>Starting point: {@link io.quorate.api.error.ConsensusException#outcome()}: a command was
- * applied, was surely not applied, or nobody can tell yet.
+ * <p>Starting point: {@link io.quorate.api.error.ConsensusException#outcome()}, which reports
+ * whether a command was applied, was not applied, or has an unknown outcome.
  */
 @NullMarked
 package io.quorate.api.error;

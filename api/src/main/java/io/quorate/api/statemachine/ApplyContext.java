@@ -7,30 +7,38 @@ import java.time.Instant;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything but the command that {@link StateMachine#apply} may depend on; valid during the call.
+ * Deterministic inputs and services available to {@link StateMachine#apply}. A context is valid
+ * only during that call.
  *
- * <p>What a command asks for here is part of the replicated state, as what it changes in the state
- * machine is: it is there once the command is applied, on every replica and in every snapshot, and
- * it stays if the method throws afterwards. The default methods are for contexts that were written
- * before there was such a thing; a replica's own has them all.
+ * <p>Timers and effects created here are part of the replicated state: they exist on every replica
+ * and in snapshots once the command is applied. They are not rolled back if {@code apply} later
+ * throws.
+ *
+ * <p>The default methods exist for compatibility with older implementations. The context that a
+ * replica provides supports all methods.
  */
 public interface ApplyContext {
 
-  /** Ordinal of the command in the replicated log, from 1. */
+  /** Returns the position of the command in the log, starting at 1. */
   long index();
 
-  /** Fencing number of the log entry: Raft term, VR view, S3 epoch. Never decreases. */
+  /**
+   * Returns the epoch of the log entry (Raft term, VR view, S3 epoch). It never decreases and can
+   * be used as a fencing token.
+   */
   long epoch();
 
   /**
-   * Consensus time in nanoseconds since 1970: agreed on through the log, never decreasing. The only
-   * time that a state machine may use. It is near to wall clocks that are right, and passes as time
-   * does, within one percent, wherever somebody sets them. When the leader changes it may be ahead
-   * of what has passed, if the new one was started with a clock that is ahead.
+   * Returns the consensus time in nanoseconds since 1970. It is replicated through the log, never
+   * decreases, and is the only time source that a state machine may use.
+   *
+   * <p>It stays close to accurate wall clocks, and advances within one percent of real time even if
+   * they are adjusted. It may jump forward on a leader change, if the new leader's clock was ahead
+   * when that replica started.
    */
   long timeNanos();
 
-  /** Randomness seeded by the group and the index: the same numbers on every replica. */
+  /** Returns a generator seeded from the group and index, so all replicas get the same values. */
   RandomGenerator random();
 
   /**
@@ -42,47 +50,47 @@ public interface ApplyContext {
     return 1;
   }
 
-  /** As {@link #timeNanos()}. */
+  /** Returns {@link #timeNanos()} as an instant. */
   default Instant time() {
     return Instant.ofEpochSecond(0, timeNanos());
   }
 
   /**
-   * Has a command applied once that time has come, by consensus time: once, and not before. It is
-   * applied like any other, with an index and a time of its own; commands that were logged before
-   * it may have been applied between the two. Its result is dropped.
+   * Schedules a command to be applied once, no earlier than the given consensus time. Like any
+   * other command, it has its own index and time. Commands logged before it may be applied after
+   * the due time. Its result is discarded.
    *
-   * @param name by which it can be replaced or cancelled, at most 256 characters: there is one
-   *     timer of each name
-   * @param command of the state machine; not modified afterwards
-   * @throws IllegalStateException if the group has a million timers already
+   * @param name the timer's name, at most 256 characters; an existing timer with this name is
+   *     replaced
+   * @param command a state machine command; must not be modified afterwards
+   * @throws IllegalStateException if the group already has one million timers
    */
   default void schedule(String name, Instant due, byte[] command) {
     throw new UnsupportedOperationException("this context keeps no timers");
   }
 
-  /** Forgets a timer; false if there is none of this name, or it was applied already. */
+  /** Cancels a timer. Returns false if it does not exist or has already fired. */
   default boolean cancel(String name) {
     throw new UnsupportedOperationException("this context keeps no timers");
   }
 
   /**
-   * Tells whoever {@linkplain io.quorate.api.ReplicatedLog#watch watches}. Other than timers and
-   * effects, events are no part of the state: each replica keeps its newest ones in memory, and no
-   * snapshot has them.
+   * Publishes an event to all {@linkplain io.quorate.api.ReplicatedLog#watch watches}. Unlike
+   * timers and effects, events are not part of the replicated state. Each replica keeps the most
+   * recent events in memory, and snapshots do not include them.
    *
-   * @param event at most 32 MiB
-   * @throws IllegalArgumentException if it is larger
+   * @param event the payload, at most 32 MiB
+   * @throws IllegalArgumentException if the payload is too large
    */
   default void publish(byte[] event) {
     throw new UnsupportedOperationException("this context publishes no events");
   }
 
   /**
-   * Has something done in the world outside, at least once, by the {@linkplain
-   * io.quorate.api.effect.EffectHandler handler} that the leader was given for its type.
+   * Emits a side effect. The leader executes it at least once, using the {@linkplain
+   * io.quorate.api.effect.EffectHandler handler} registered for its type.
    *
-   * @throws IllegalStateException if a million effects wait already
+   * @throws IllegalStateException if one million effects are already pending
    */
   default void emit(Effect effect) {
     throw new UnsupportedOperationException("this context takes no effects");

@@ -6,12 +6,13 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Turns values into bytes and back. Equal values must give equal bytes on every replica and JVM.
+ * Converts values to and from bytes. Equal values must produce equal bytes on every replica and
+ * JVM.
  *
- * <p>{@link #of(Class)} has one for records and for sealed interfaces of records. For classes that
- * bring a format of their own, as those of protobuf do, there is {@link #of(Function, Decoder)}.
+ * <p>Use {@link #of(Class)} for records and sealed interfaces of records. Use {@link #of(Function,
+ * Decoder)} for classes with their own serialization, such as protobuf messages.
  *
- * @param <T> type of the values
+ * @param <T> the value type
  */
 public interface Codec<T> {
 
@@ -19,42 +20,44 @@ public interface Codec<T> {
   byte[] encode(T value);
 
   /**
-   * Decodes what {@link #encode} gave; throws {@link IllegalArgumentException} on anything else.
+   * Decodes bytes produced by {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the bytes are not a valid encoding
    */
   T decode(byte[] bytes);
 
   /**
-   * The codec of a record, or of a sealed interface whose subtypes are records. Their components
-   * may be primitives, strings, {@code byte[]}, enums, big numbers, {@code UUID}, {@code Instant},
-   * {@code Duration}, {@code LocalDate}, {@code Optional}, {@code List}, {@code Set}, {@code Map},
-   * and again such records and interfaces.
+   * Returns the codec for a record, or for a sealed interface whose subtypes are records.
+   * Components may be primitives, strings, {@code byte[]}, enums, {@code BigInteger}, {@code
+   * BigDecimal}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate}, {@code
+   * Optional}, {@code List}, {@code Set}, {@code Map}, and other such records and interfaces.
    *
-   * <p>The format stays, and is CBOR: {@code docs/library.md} has it. A later version of the record
-   * may have more components at its end: absent ones are read as zero, null or empty. Bytes in
-   * which a component has a value that this version does not know cannot be decoded, since a
-   * command must not be executed in part.
+   * <p>The encoding is a stable CBOR format, specified in {@code docs/library.md}. A later version
+   * of a record may append components; missing components are read as zero, null or empty. Decoding
+   * fails if an unknown component has a value, because a command must not be partially executed.
    *
    * <p>A replica stops at a logged command that it cannot decode. To prevent that, declare a new
    * subtype, constant or component in {@link TypedStateMachine#requiredVersionTyped}.
    *
-   * @return the same at each call
-   * @throws IllegalArgumentException if a component has another type; the message names it
+   * @return the same instance on every call for a given type
+   * @throws IllegalArgumentException if a component has an unsupported type; the message names the
+   *     component
    */
   static <T> Codec<T> of(Class<T> type) {
     return CborCodec.of(type, false);
   }
 
   /**
-   * As {@link #of(Class)}, but passes over components that it does not know: for results and
-   * events, which replicas may already send to clients of an older version.
+   * Like {@link #of(Class)}, but skips unknown components. Use it for results and events, which
+   * upgraded replicas may send to older clients.
    */
   static <T> Codec<T> lenient(Class<T> type) {
     return CborCodec.of(type, true);
   }
 
   /**
-   * A codec of two methods, such as {@code Codec.of(Move::toByteArray, Move::parseFrom)} for a
-   * message of protobuf.
+   * Creates a codec from two functions, such as {@code Codec.of(Move::toByteArray,
+   * Move::parseFrom)} for a protobuf message.
    */
   static <T> Codec<T> of(Function<? super T, byte[]> encode, Decoder<? extends T> decode) {
     Objects.requireNonNull(encode, "encode");
@@ -79,13 +82,13 @@ public interface Codec<T> {
   }
 
   /**
-   * Makes a value of bytes.
+   * A function that decodes a value from bytes.
    *
-   * @param <T> type of the value
+   * @param <T> the value type
    */
   @FunctionalInterface
   interface Decoder<T> {
-    /** Refuses bytes by any exception. */
+    /** Decodes a value. Any exception means that the bytes are invalid. */
     T decode(byte[] bytes) throws Exception;
   }
 }

@@ -4,18 +4,21 @@ package io.quorate.api.statemachine;
 
 import java.time.Instant;
 
-/** What {@link StateMachine#query(byte[], QueryContext)} may depend on beside the state. */
+/**
+ * The log position, time and version available to {@link StateMachine#query(byte[], QueryContext)}.
+ */
 public interface QueryContext {
 
-  /** Ordinal of the last command that the state includes. */
+  /** Returns the index of the last command applied to the state. */
   long index();
 
   /**
-   * Consensus time in nanoseconds since 1970, as far as this replica can tell it: never below that
-   * of the last command applied, and passing while no command comes. So what has expired by now is
-   * seen to have, though nothing was applied since. On one replica no later query sees an earlier
-   * time, nor does a command that the same replica logs later as the leader; others may be some
-   * milliseconds behind or ahead.
+   * Returns this replica's estimate of the consensus time, in nanoseconds since 1970. It is never
+   * earlier than the time of the last applied command. It advances even without commands, so a
+   * query can detect expiry in an idle group.
+   *
+   * <p>Later queries on this replica, and commands that it later logs as the leader, never see an
+   * earlier time. Other replicas may be a few milliseconds ahead or behind.
    */
   long timeNanos();
 
@@ -24,7 +27,7 @@ public interface QueryContext {
     return 1;
   }
 
-  /** As {@link #timeNanos()}. */
+  /** Returns {@link #timeNanos()} as an instant. */
   default Instant time() {
     return Instant.ofEpochSecond(0, timeNanos());
   }

@@ -7,11 +7,11 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service to replicate. Every replica applies the same commands in the same order, so the same
- * state must follow: no clock, no randomness, no threads, no iteration in hash order but what
- * {@link ApplyContext} gives.
+ * A deterministic service to replicate. Every replica applies the same commands in the same order
+ * and must reach the same state. Implementations must take time and randomness only from {@link
+ * ApplyContext}, and must not depend on threads or hash iteration order.
  *
- * <p>All methods are called by one thread at a time; only {@link SnapshotSource#writeTo}, {@link
+ * <p>Methods are called by one thread at a time. Only {@link SnapshotSource#writeTo}, {@link
  * #frees} and {@link #requiredVersion} run concurrently with other calls.
  *
  * <p>To change a state machine that is in use, see {@code docs/upgrading.md}.
@@ -71,62 +71,65 @@ public interface StateMachine {
   }
 
   /**
-   * Applies one command and returns its result.
+   * Applies a command and returns its result.
    *
-   * <p>An {@link Exception} is a result too: it reaches the caller as {@link
-   * io.quorate.api.error.CommandFailed}, on every replica alike, with the state as the method left
-   * it. An {@link Error} halts the replica. Replicas compare their results, and one that differs
-   * from the majority stops.
+   * <p>An {@link Exception} counts as a result and must occur on every replica. The client receives
+   * {@link io.quorate.api.error.CommandFailed}, and state changes are not rolled back. An {@link
+   * Error} halts the replica. Replicas compare their results, and one that differs from the
+   * majority stops.
    *
-   * @param command as submitted; owned by the callee
-   * @return the result, not null; do not modify afterwards
+   * @param command the submitted bytes; owned by the callee
+   * @return the result, which must not be null or modified afterwards
    */
   byte[] apply(byte[] command, ApplyContext context);
 
   /**
-   * Whether a command leaves less state than there was, as a deletion does: such commands are taken
-   * while the disks are nearly full and others are refused, since only a smaller snapshot makes
-   * room again. Looks at nothing but the command, and may be called by any thread at any time.
+   * Returns true if the command shrinks the state, as a deletion does. When disks are nearly full,
+   * only such commands are accepted, because only a smaller snapshot can free space. This method
+   * must depend only on the command, and may be called by any thread at any time.
    *
-   * @param command as submitted, perhaps not well-formed; owned by the callee
+   * @param command the submitted bytes, possibly malformed; owned by the callee
    */
   default boolean frees(byte[] command) {
     return false;
   }
 
   /**
-   * Answers a query from the present state and changes nothing. Whatever it throws reaches the
-   * caller as {@link io.quorate.api.error.CommandFailed}.
+   * Answers a query without modifying the state. If this method throws, the client receives {@link
+   * io.quorate.api.error.CommandFailed}.
    *
-   * <p>Implement this or {@link #query(byte[], QueryContext)}.
+   * <p>Implement either this method or {@link #query(byte[], QueryContext)}.
    */
   default byte[] query(byte[] query) {
     throw new UnsupportedOperationException(name() + " answers no queries");
   }
 
-  /** As {@link #query(byte[])}, for state machines whose answers depend on the time. */
+  /** Like {@link #query(byte[])}, for queries that depend on the time, index or version. */
   default byte[] query(byte[] query, QueryContext context) {
     return query(query);
   }
 
   /**
-   * A digest of the present state: equal wherever the same commands were applied, and very likely
-   * different otherwise. The replicas of a group compare theirs every so often, and one that
-   * differs from the majority stops. This finds differences that results do not show. Must be
-   * quick, as it is called between commands: keep it up to date rather than compute it. To change
-   * its algorithm, raise {@link #version()}.
+   * Returns a digest of the current state. It must be equal on replicas that applied the same
+   * commands, and should differ otherwise. Replicas compare digests periodically, and one that
+   * differs from the majority stops. This detects divergence that results do not reveal.
    *
-   * @return at most 64 bytes, not modified afterwards; null, as by default: not offered, and so is
-   *     one that ends in an exception
+   * <p>This method runs between commands and must be fast, so maintain the digest incrementally. To
+   * change its algorithm, raise {@link #version()}. An exception is treated like a null result.
+   *
+   * @return at most 64 bytes, which must not be modified afterwards; or null (the default) for no
+   *     digest
    */
   default byte @Nullable [] digest() {
     return null;
   }
 
   /**
-   * Captures the present state. Must return quickly (no command is applied meanwhile): hand out an
-   * immutable view, and write it in {@link SnapshotSource#writeTo}. If either throws there is no
-   * snapshot; the replica says so in its health, goes on, and tries again.
+   * Captures the current state for a snapshot. No commands are applied during this call, so return
+   * an immutable view quickly and serialize it in {@link SnapshotSource#writeTo}.
+   *
+   * <p>If either method throws, the snapshot is abandoned. The replica reports this in its health
+   * status, keeps running and retries later.
    */
   SnapshotSource capture();
 
@@ -140,9 +143,9 @@ public interface StateMachine {
   }
 
   /**
-   * Replaces the whole state by the content of a snapshot.
+   * Replaces the entire state with the contents of a snapshot.
    *
-   * @param version what {@link #snapshotVersion()} returned when it was written
+   * @param version the value of {@link #snapshotVersion()} when the snapshot was written
    */
   void restore(InputStream in, int version) throws IOException;
 }

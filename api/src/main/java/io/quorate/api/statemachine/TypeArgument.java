@@ -4,13 +4,13 @@ package io.quorate.api.statemachine;
 
 import io.quorate.api.cbor.TypeUse;
 
-/** What a class of state machines has in one place of {@code TypedStateMachine<C, R, Q>}. */
+/** Derives the default codec for one type argument of {@code TypedStateMachine<C, R, Q>}. */
 final class TypeArgument extends ClassValue<Codec<?>> {
   static final TypeArgument COMMANDS = new TypeArgument(0, "commands", false);
   static final TypeArgument RESULTS = new TypeArgument(1, "results", true);
   static final TypeArgument QUERIES = new TypeArgument(2, "queries", false);
 
-  /** Whether a class has a {@code query(byte[])} of its own, which must go on being asked. */
+  /** Whether a class overrides {@code query(byte[])}, in which case the override must be called. */
   private static final ClassValue<Boolean> ANSWERS_BYTES =
       new ClassValue<>() {
         @Override
@@ -61,8 +61,8 @@ final class TypeArgument extends ClassValue<Codec<?>> {
     }
   }
 
-  /** The same codec at each call. */
-  @SuppressWarnings("unchecked") // the compiler has checked that the class has T in this place
+  /** Returns the cached codec for a state machine class. */
+  @SuppressWarnings("unchecked") // the compiler has checked that this type argument is T
   <T> Codec<T> codec(Class<?> machine) {
     return (Codec<T>) get(machine);
   }

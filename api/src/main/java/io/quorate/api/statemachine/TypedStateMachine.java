@@ -3,8 +3,8 @@
 package io.quorate.api.statemachine;
 
 /**
- * A {@link StateMachine} without byte handling. If commands, results and queries are records, or
- * sealed interfaces of records, the typed methods are all there is to write:
+ * A {@link StateMachine} with typed commands, results and queries. If these are records or sealed
+ * interfaces of records, the codecs are derived automatically:
  *
  * <pre>{@code
  * final class Accounts implements TypedStateMachine<Transfer, Balance, String> {
@@ -14,47 +14,50 @@ package io.quorate.api.statemachine;
  * }
  * }</pre>
  *
- * <p>Callers have the same types by {@link io.quorate.api.typed.TypedLog}.
+ * <p>Clients use the same types through {@link io.quorate.api.typed.TypedLog}.
  *
- * @param <C> commands
- * @param <R> results of commands and queries
- * @param <Q> queries
+ * @param <C> the command type
+ * @param <R> the result type of commands and queries
+ * @param <Q> the query type
  */
 public interface TypedStateMachine<C, R, Q> extends StateMachine {
 
-  /** Codec of commands. By default what {@link Codec#of(Class)} says of the type. */
+  /** Returns the command codec. Defaults to {@link Codec#of(Class)} for the command type. */
   default Codec<C> commands() {
     return TypeArgument.COMMANDS.codec(getClass());
   }
 
-  /** Codec of results. By default what {@link Codec#lenient(Class)} says of the type. */
+  /** Returns the result codec. Defaults to {@link Codec#lenient(Class)} for the result type. */
   default Codec<R> results() {
     return TypeArgument.RESULTS.codec(getClass());
   }
 
-  /** Codec of queries. By default what {@link Codec#of(Class)} says of the type. */
+  /** Returns the query codec. Defaults to {@link Codec#of(Class)} for the query type. */
   default Codec<Q> queries() {
     return TypeArgument.QUERIES.codec(getClass());
   }
 
-  /** As {@link StateMachine#apply(byte[], ApplyContext)}. */
+  /** Applies a decoded command. See {@link StateMachine#apply(byte[], ApplyContext)}. */
   R applyTyped(C command, ApplyContext context);
 
   /**
-   * As {@link StateMachine#query(byte[])}.
+   * Answers a decoded query. See {@link StateMachine#query(byte[])}.
    *
-   * <p>Implement this or {@link #queryTyped(Object, QueryContext)}.
+   * <p>Implement either this method or {@link #queryTyped(Object, QueryContext)}.
    */
   default R queryTyped(Q query) {
     throw new UnsupportedOperationException(name() + " answers no queries");
   }
 
-  /** As {@link #queryTyped(Object)}, for state machines whose answers depend on the time. */
+  /** Like {@link #queryTyped(Object)}, for queries that depend on the time, index or version. */
   default R queryTyped(Q query, QueryContext context) {
     return queryTyped(query);
   }
 
-  /** As {@link StateMachine#requiredVersion(byte[])}, for a command that could be decoded. */
+  /**
+   * Returns the lowest version that can apply a decoded command. See {@link
+   * StateMachine#requiredVersion(byte[])}.
+   */
   default int requiredVersionTyped(C command) {
     return 1;
   }

@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: What the author of a replicated service implements.
+ * API: Interfaces for implementing a replicated service.
  *
- * <p>Starting point: {@link io.quorate.api.statemachine.StateMachine}; {@link
- * io.quorate.api.statemachine.TypedStateMachine} for those who do not want to handle bytes.
+ * <p>Starting point: {@link io.quorate.api.statemachine.StateMachine}, or {@link
+ * io.quorate.api.statemachine.TypedStateMachine} to work with objects instead of bytes.
  */
 @NullMarked
 package io.quorate.api.statemachine;

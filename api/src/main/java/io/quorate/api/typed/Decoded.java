@@ -11,12 +11,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * A future that ends as another one does, but with a decoded value. Other than what {@link
- * #thenApply} gives, it ends the other one when it is cancelled, fails with the very exception, and
- * has a thread that waits in it wait in the other one, which is quicker.
+ * A future that completes with the decoded value of a source future. Unlike {@link #thenApply}, it
+ * propagates cancellation to the source and does not wrap exceptions. Blocking calls wait directly
+ * on the source, which is faster.
  *
- * @param <S> what the other one has
- * @param <T> what it is decoded to
+ * @param <S> the source type
+ * @param <T> the decoded type
  */
 final class Decoded<S, T> extends CompletableFuture<T> {
   private final CompletableFuture<S> source;
@@ -39,7 +39,7 @@ final class Decoded<S, T> extends CompletableFuture<T> {
             decoded.completeExceptionally(e);
           }
         });
-    // If it was ended otherwise, by cancel or orTimeout, nobody waits for the other one any more.
+    // After cancel or orTimeout, the source is no longer needed.
     CompletableFuture<T> unusedToo = decoded.whenComplete((value, failure) -> source.cancel(false));
     return decoded;
   }
@@ -50,7 +50,7 @@ final class Decoded<S, T> extends CompletableFuture<T> {
       try {
         S unused = source.join();
       } catch (CompletionException | CancellationException e) {
-        // said below, in the same words
+        // The call below throws the same failure.
       }
     }
     return super.join();
@@ -62,7 +62,7 @@ final class Decoded<S, T> extends CompletableFuture<T> {
       try {
         S unused = source.get();
       } catch (ExecutionException | CancellationException e) {
-        // said below, in the same words
+        // The call below throws the same failure.
       }
     }
     return super.get();
@@ -76,7 +76,7 @@ final class Decoded<S, T> extends CompletableFuture<T> {
       try {
         S unused = source.get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
-        // said below, in the same words
+        // The call below throws the same failure.
       }
     }
     return super.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);

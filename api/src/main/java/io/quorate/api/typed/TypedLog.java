@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link ReplicatedLog} whose commands, results and queries have types.
+ * A typed view of a {@link ReplicatedLog}.
  *
  * <pre>{@code
  * TypedLog<Transfer, Balance, String> accounts = TypedLog.of(log, new Accounts());
@@ -23,12 +23,12 @@ import java.util.concurrent.CompletableFuture;
  * Balance balance = session.submit(new Transfer("ann", "bob", 5)).join().result();
  * }</pre>
  *
- * <p>All that holds for the calls of the log holds for these. A value that its codec refuses is
- * refused on the spot, by what the codec throws.
+ * <p>Methods have the same contracts as those of the underlying log. If an argument cannot be
+ * encoded, the codec's exception is thrown immediately.
  *
- * @param <C> commands
- * @param <R> results of commands and queries
- * @param <Q> queries
+ * @param <C> the command type
+ * @param <R> the result type of commands and queries
+ * @param <Q> the query type
  */
 public final class TypedLog<C, R, Q> implements AutoCloseable {
   private final ReplicatedLog log;
@@ -44,39 +44,41 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
   }
 
   /**
-   * With the types of a state machine.
+   * Creates a typed view that uses the codecs of a state machine.
    *
-   * @param machine asked for its codecs and nothing else: any instance will do, wherever the
-   *     replicas are
+   * @param machine any instance of the state machine; only its codecs are used
    */
   public static <C, R, Q> TypedLog<C, R, Q> of(
       ReplicatedLog log, TypedStateMachine<C, R, Q> machine) {
     return of(log, machine.commands(), machine.results(), machine.queries());
   }
 
-  /** With codecs, for callers that do not have the class of the state machine. */
+  /** Creates a typed view with explicit codecs, for clients that lack the state machine class. */
   public static <C, R, Q> TypedLog<C, R, Q> of(
       ReplicatedLog log, Codec<C> commands, Codec<R> results, Codec<Q> queries) {
     return new TypedLog<>(log, commands, results, queries);
   }
 
-  /** The log itself: for whatever has no types, such as {@link ReplicatedLog#watch}. */
+  /** Returns the underlying log, for untyped operations such as {@link ReplicatedLog#watch}. */
   public ReplicatedLog log() {
     return log;
   }
 
-  /** As {@link ReplicatedLog#openSession()}. */
+  /** Opens a session with default options. See {@link ReplicatedLog#openSession()}. */
   public CompletableFuture<TypedSession<C, R>> openSession() {
     return openSession(SessionOptions.DEFAULT);
   }
 
-  /** As {@link ReplicatedLog#openSession(SessionOptions)}. */
+  /** Opens a session. See {@link ReplicatedLog#openSession(SessionOptions)}. */
   public CompletableFuture<TypedSession<C, R>> openSession(SessionOptions options) {
     return Decoded.of(
         log.openSession(options), session -> new TypedSession<>(session, commands, results));
   }
 
-  /** As {@link ReplicatedLog#openSession(SessionOptions, Duration)}. */
+  /**
+   * Opens a session with a custom timeout. See {@link ReplicatedLog#openSession(SessionOptions,
+   * Duration)}.
+   */
   public CompletableFuture<TypedSession<C, R>> openSession(
       SessionOptions options, Duration timeout) {
     return Decoded.of(
@@ -84,37 +86,43 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
         session -> new TypedSession<>(session, commands, results));
   }
 
-  /** As {@link ReplicatedLog#submitIdempotent(byte[])}. */
+  /** Submits an idempotent command. See {@link ReplicatedLog#submitIdempotent(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> submitIdempotent(C command) {
     return typed(log.submitIdempotent(commands.encode(command)), results);
   }
 
-  /** As {@link ReplicatedLog#submitIdempotent(byte[], Duration)}. */
+  /**
+   * Submits an idempotent command with a custom timeout. See {@link
+   * ReplicatedLog#submitIdempotent(byte[], Duration)}.
+   */
   public CompletableFuture<TypedReceipt<R>> submitIdempotent(C command, Duration timeout) {
     return typed(log.submitIdempotent(commands.encode(command), timeout), results);
   }
 
-  /** As {@link ReplicatedLog#submitAs(long, byte[])}. */
+  /** Submits a command fenced by an epoch. See {@link ReplicatedLog#submitAs(long, byte[])}. */
   public CompletableFuture<TypedReceipt<R>> submitAs(long epoch, C command) {
     return typed(log.submitAs(epoch, commands.encode(command)), results);
   }
 
-  /** As {@link ReplicatedLog#repeat(byte[])}. */
+  /** Retries the command in a ticket. See {@link ReplicatedLog#repeat(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> repeat(byte[] ticket) {
     return typed(log.repeat(ticket), results);
   }
 
-  /** As {@link ReplicatedLog#read(byte[], ReadConsistency)}. */
+  /** Runs a query. See {@link ReplicatedLog#read(byte[], ReadConsistency)}. */
   public CompletableFuture<R> read(Q query, ReadConsistency consistency) {
     return Decoded.of(log.read(queries.encode(query), consistency), this::answer);
   }
 
-  /** As {@link ReplicatedLog#read(byte[], ReadConsistency, Duration)}. */
+  /**
+   * Runs a query with a custom timeout. See {@link ReplicatedLog#read(byte[], ReadConsistency,
+   * Duration)}.
+   */
   public CompletableFuture<R> read(Q query, ReadConsistency consistency, Duration timeout) {
     return Decoded.of(log.read(queries.encode(query), consistency, timeout), this::answer);
   }
 
-  /** As {@link ReplicatedLog#close()}. */
+  /** Closes the underlying log. See {@link ReplicatedLog#close()}. */
   @Override
   public void close() {
     log.close();

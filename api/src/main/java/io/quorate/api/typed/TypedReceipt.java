@@ -3,11 +3,11 @@
 package io.quorate.api.typed;
 
 /**
- * A {@link io.quorate.api.Receipt} with a result that was decoded.
+ * A {@link io.quorate.api.Receipt} with a decoded result.
  *
- * @param index as that of the receipt
- * @param epoch as that of the receipt
- * @param result what the state machine returned
- * @param <R> its type
+ * @param index the position of the command in the log
+ * @param epoch the epoch of the command's log entry
+ * @param result the value returned by the state machine
+ * @param <R> the result type
  */
 public record TypedReceipt<R>(long index, long epoch, R result) {}

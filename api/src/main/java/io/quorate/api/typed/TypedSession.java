@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A {@link Session} whose commands and results have types.
+ * A typed view of a {@link Session}.
  *
- * @param <C> commands
- * @param <R> results
+ * @param <C> the command type
+ * @param <R> the result type
  */
 public final class TypedSession<C, R> implements AutoCloseable {
   private final Session session;
@@ -26,34 +26,37 @@ public final class TypedSession<C, R> implements AutoCloseable {
     this.results = results;
   }
 
-  /** As {@link Session#id()}. */
+  /** Returns the session id. See {@link Session#id()}. */
   public long id() {
     return session.id();
   }
 
-  /** As {@link Session#submit(byte[])}. */
+  /** Submits a command. See {@link Session#submit(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> submit(C command) {
     return TypedLog.typed(session.submit(commands.encode(command)), results);
   }
 
-  /** As {@link Session#submit(byte[], Duration)}. */
+  /** Submits a command with a custom timeout. See {@link Session#submit(byte[], Duration)}. */
   public CompletableFuture<TypedReceipt<R>> submit(C command, Duration timeout) {
     return TypedLog.typed(session.submit(commands.encode(command), timeout), results);
   }
 
-  /** As {@link Session#submitAll(List)}. */
+  /** Submits several commands. See {@link Session#submitAll(List)}. */
   public List<CompletableFuture<TypedReceipt<R>>> submitAll(List<C> all) {
     return session.submitAll(all.stream().map(commands::encode).toList()).stream()
         .map(answer -> TypedLog.typed(answer, results))
         .toList();
   }
 
-  /** As {@link Session#submitRepeatable(byte[], Consumer)}. */
+  /**
+   * Submits a command whose outcome can be recovered after a crash. See {@link
+   * Session#submitRepeatable(byte[], Consumer)}.
+   */
   public CompletableFuture<TypedReceipt<R>> submitRepeatable(C command, Consumer<byte[]> keep) {
     return TypedLog.typed(session.submitRepeatable(commands.encode(command), keep), results);
   }
 
-  /** As {@link Session#close()}. */
+  /** Closes the session. See {@link Session#close()}. */
   @Override
   public void close() {
     session.close();

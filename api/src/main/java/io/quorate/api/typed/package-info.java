@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Calls with the types of a {@link io.quorate.api.statemachine.TypedStateMachine}.
+ * API: Typed clients for a {@link io.quorate.api.statemachine.TypedStateMachine}.
  *
  * <p>Starting point: {@link io.quorate.api.typed.TypedLog}.
  */

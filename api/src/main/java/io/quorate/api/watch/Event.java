@@ -3,10 +3,10 @@
 package io.quorate.api.watch;
 
 /**
- * Something that a state machine published.
+ * An event published by a state machine.
  *
- * @param index of the command that published it; the same on every replica
- * @param ordinal of this event among those of the command, from 0
- * @param payload as published; the receiver's own
+ * @param index the index of the command that published it; the same on every replica
+ * @param ordinal its position among that command's events, starting at 0
+ * @param payload the published bytes; owned by the receiver
  */
 public record Event(long index, int ordinal, byte[] payload) {}

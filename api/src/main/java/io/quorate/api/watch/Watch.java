@@ -6,43 +6,43 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a group, each once and in their order, whatever becomes of replicas and connections
- * meanwhile.
+ * A stream of a group's events. Each event is delivered once and in order, even if replicas or
+ * connections fail.
  *
  * <pre>{@code
  * try (Watch watch = log.watch(from)) {
  *   while (true) {
  *     Event event = watch.next();
  *     handle(event.payload());
- *     from = event.index() + 1; // where another watch would go on
+ *     from = event.index() + 1; // where a new watch would resume
  *   }
  * }
  * }</pre>
  *
- * <p>Events wait in the group until they are asked for, so a slow receiver delays nobody. Each
- * replica keeps the newest in its memory: a receiver that is too far behind them ends with {@link
- * io.quorate.api.error.EventsGone}, and never misses one unawares.
+ * <p>Consumers pull events, so a slow consumer does not delay the group. Each replica keeps the
+ * most recent events in memory. A consumer that falls too far behind gets {@link
+ * io.quorate.api.error.EventsGone}; events are never skipped silently.
  *
  * <p>If several threads share a watch, each event goes to one of them.
  */
 public interface Watch extends AutoCloseable {
 
   /**
-   * Waits for the next event, for as long as it takes.
+   * Returns the next event, waiting indefinitely if necessary.
    *
-   * @throws io.quorate.api.error.EventsGone if it is no longer kept. This, like every other {@link
-   *     io.quorate.api.error.ConsensusException}, is the end of the watch
+   * @throws io.quorate.api.error.EventsGone if the event is no longer retained. Like any other
+   *     {@link io.quorate.api.error.ConsensusException}, this terminates the watch
    */
   Event next() throws InterruptedException;
 
   /**
-   * As {@link #next()}, but not longer than the given time; zero: takes what is there.
+   * Like {@link #next()}, but waits at most the given time. A zero timeout does not wait.
    *
-   * @return null if no event came: the next call goes on waiting for the same one
+   * @return the event, or null on timeout, in which case the next call waits for the same event
    */
   @Nullable Event next(Duration timeout) throws InterruptedException;
 
-  /** Ends the watch, and whoever waits in it by {@link io.quorate.api.error.Closed}. */
+  /** Closes the watch. Threads waiting for an event get {@link io.quorate.api.error.Closed}. */
   @Override
   void close();
 }

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Being told what happens in a group: events that its state machine publishes.
+ * API: Watching the events that a state machine publishes.
  *
  * <p>Starting point: {@link io.quorate.api.watch.Watch}.
  */
