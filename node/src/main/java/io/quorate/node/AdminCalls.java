@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Requests of operators to one replica, as futures. */
+/** Sends administrative requests to one replica and returns the responses as futures. */
 final class AdminCalls {
   private final Gateway gateway;
 

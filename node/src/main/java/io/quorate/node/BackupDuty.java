@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the leader see to the group's backups: whenever the newest one is old enough, another is
- * taken, and the oldest go. What there is, and how old, is read where they are kept, so that the
- * next leader goes on where this one ended. Only backups with this group's id count or are deleted.
+ * A leader task that takes scheduled backups and deletes the oldest ones. The schedule is derived
+ * from the contents of the backup store, so a new leader continues where the previous one stopped.
+ * Only backups with this group's id are counted or deleted.
  */
 final class BackupDuty implements Lead.Duty {
   private static final Logger LOG = LoggerFactory.getLogger(BackupDuty.class);
@@ -41,7 +41,7 @@ final class BackupDuty implements Lead.Duty {
   private static final Duration RETRY_MIN = Duration.ofSeconds(1);
   private static final Duration RETRY_MAX = Duration.ofMinutes(5);
 
-  /** No attempt is older: whoever made it has died, or does not lead any more. */
+  /** An incomplete backup of this age is abandoned: its writer crashed or lost leadership. */
   private static final Duration ATTEMPT_MAX = Duration.ofDays(2);
 
   private final GroupConfig group;
@@ -86,7 +86,7 @@ final class BackupDuty implements Lead.Duty {
     }
   }
 
-  /** Returns how long it is until the next one is due. */
+  /** Takes a backup if one is due, and returns the time until the next. */
   private Duration takeIfDue() throws IOException {
     if (!groupId.get().isKnown()) {
       return ID_POLL; // the first leader commits it right after its election
@@ -121,7 +121,7 @@ final class BackupDuty implements Lead.Duty {
     }
   }
 
-  /** Those that this group has taken by itself; forgets what is left of attempts long ago. */
+  /** Returns this group's complete scheduled backups, and deletes abandoned incomplete ones. */
   private NavigableMap<Instant, String> good(BackupStore store, Instant now) throws IOException {
     NavigableMap<Instant, String> good = new TreeMap<>();
     int others = 0;
@@ -163,7 +163,9 @@ final class BackupDuty implements Lead.Duty {
     }
   }
 
-  /** When it was taken, by its name; null if that is none of this group's own. */
+  /**
+   * Parses the time from a backup's name. Returns null if the name is not in this group's format.
+   */
   static @Nullable Instant time(GroupId group, String name) {
     String before = group + "-";
     if (!name.startsWith(before) || !name.endsWith(ENDING)) {

@@ -12,19 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** Finds out what kind of place an address of backups names. */
+/** Resolves backup addresses to backup stores. */
 final class BackupPlaces {
   private static final String SEPARATOR = "://";
 
   private BackupPlaces() {}
 
   /**
-   * A backup as users name it.
+   * A backup address, split into location and name.
    *
-   * @param place the folder, or the address without the last name
+   * @param place the directory, or the address without its last segment
    */
   record Named(String place, String name) {
-    /** Takes an address apart. */
+    /** Parses an address. */
     static Named of(String address) {
       int separator = address.indexOf(SEPARATOR);
       if (separator < 0) {
@@ -64,10 +64,10 @@ final class BackupPlaces {
   }
 
   /**
-   * Reads how a place is reached; opens nothing.
+   * Reads the settings for a backup location without opening it.
    *
-   * @param root section {@code quorate}; wrong settings are noted there
-   * @throws IllegalArgumentException there is no such kind of place, or the address is none
+   * @param root the {@code quorate} section, which collects any configuration errors
+   * @throws IllegalArgumentException if the scheme is unknown or the address is invalid
    */
   static BackupPlugin.Place configure(String address, ConfigSection root) {
     int separator = address.indexOf(SEPARATOR);
@@ -93,7 +93,7 @@ final class BackupPlaces {
             + (known.isEmpty() ? "" : " or " + String.join(", ", known) + "…"));
   }
 
-  /** Kinds of places other than folders, each with a section of its own in {@code backup}. */
+  /** Returns the schemes of the installed plugins. Each has a subsection in {@code backup}. */
   static List<String> schemes() {
     List<String> schemes = new ArrayList<>();
     ServiceLoader.load(BackupPlugin.class, BackupPlaces.class.getClassLoader())

@@ -5,8 +5,8 @@ package io.quorate.node;
 import io.quorate.node.plugin.BackupPlugin;
 
 /**
- * Backups that a group takes by itself, with the place that holds them.
+ * The settings and destination of scheduled backups.
  *
- * @param place opened anew for each of them
+ * @param place the destination, which is reopened for each backup
  */
 record BackupSchedule(BackupSettings settings, BackupPlugin.Place place) {}

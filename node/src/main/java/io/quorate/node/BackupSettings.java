@@ -6,14 +6,14 @@ import io.quorate.node.config.Require;
 import java.time.Duration;
 
 /**
- * Backups that a group takes by itself.
+ * Settings for scheduled backups.
  *
- * @param to folder or address of the place that holds them
- * @param every time between two of them
- * @param keep how many are kept
+ * @param to the destination directory or address
+ * @param every the interval between backups
+ * @param keep the number of backups to retain
  */
 public record BackupSettings(String to, Duration every, int keep) {
-  /** Refuses a pace at which a group would do little else, and to keep none. */
+  /** Checks that the interval is 1 second to 365 days and that 1 to 10,000 backups are retained. */
   public BackupSettings {
     Require.between(every, Duration.ofSeconds(1), Duration.ofDays(365), "quorate.backup.every");
     Require.between(keep, 1, 10_000, "quorate.backup.keep");

@@ -23,13 +23,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Chooses replicas that a backup can be taken from, and has one take a snapshot for it. */
+/** Selects the replicas to back up from, and requests a snapshot from one of them. */
 final class BackupSource {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(10);
 
-  /** A state of some terabytes takes that long on a slow disk. */
+  /** Long enough to write several terabytes to a slow disk. */
   private static final Duration SNAPSHOT_MAX = Duration.ofHours(12);
 
   private final QuorateClient client;
@@ -41,12 +41,12 @@ final class BackupSource {
   }
 
   /**
-   * Asks all replicas how they are.
+   * Finds the candidates by requesting the status of every replica.
    *
-   * @throws IOException none can be reached that has a state
+   * @throws IOException if no replica with a usable state is reachable
    */
   static BackupSource of(QuorateClient client) throws IOException {
-    client.findMembers(ANSWER_MAX); // the configuration may name others
+    client.findMembers(ANSWER_MAX); // the configured members may be outdated
     SortedMap<NodeId, CompletableFuture<ReplicaReport>> asked = new TreeMap<>();
     client.members().keySet().forEach(node -> asked.put(node, client.report(node, ANSWER_MAX)));
     List<ReplicaReport> usable = new ArrayList<>();
@@ -73,7 +73,7 @@ final class BackupSource {
     return new BackupSource(client, usable);
   }
 
-  /** Those that can be asked, in this order: followers, those with most first, then the leader. */
+  /** Returns the usable replicas: followers first, most up to date first, and the leader last. */
   List<ReplicaReport> candidates() {
     return candidates;
   }
@@ -83,9 +83,7 @@ final class BackupSource {
     return GroupIdentity.parse(from.protocol().details().getOrDefault(GroupIdentity.DETAIL, "0"));
   }
 
-  /**
-   * Has a replica take a snapshot that includes all that was acknowledged before, and borrows it.
-   */
+  /** Takes and opens a snapshot on a replica that includes every command acknowledged so far. */
   LentSnapshot snapshot(ReplicaReport from) throws IOException {
     NodeId node = from.protocol().self();
     awaitCaughtUp(node);
@@ -101,15 +99,14 @@ final class BackupSource {
         if (!busy || System.nanoTime() > deadline) {
           throw new IOException(node + " took no snapshot: " + why.getMessage(), e);
         }
-        Waits.pause(PAUSE); // it is writing one that was begun before
+        Waits.pause(PAUSE); // an earlier snapshot is still being written
       }
     }
   }
 
   /**
-   * Waits until the replica has applied all that the group has acknowledged. Reports cannot tell:
-   * they are of a moment ago. A linearizable question can, and this one every state machine has an
-   * answer to.
+   * Waits until the replica has applied every acknowledged command. Status reports may be stale, so
+   * this uses a linearizable read of the pending effects, which works with any state machine.
    */
   private void awaitCaughtUp(NodeId node) throws IOException {
     long deadline = System.nanoTime() + CATCH_UP_MAX.toNanos();

@@ -37,8 +37,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Copies of whole groups, in files or elsewhere: takes them while the group runs, proves them, and
- * makes new groups of them, of any backend.
+ * Takes, verifies and restores backups. A backup is taken from a running group and can be restored
+ * as a new group with any backend.
  *
  * <pre>{@code
  * Backups backups = Backups.configured(Path.of("quorate.conf"), Map.of());
@@ -46,8 +46,8 @@ import java.util.OptionalLong;
  * backups.verify("/backups/monday", BackupProgress.NONE);
  * }</pre>
  *
- * <p>Names of backups are paths, or addresses such as {@code s3://bucket/prefix/monday}. All
- * methods block, and end with an {@link InterruptedIOException} when their thread is interrupted.
+ * <p>A backup is identified by a path, or by an address such as {@code s3://bucket/prefix/monday}.
+ * All methods block, and throw {@link InterruptedIOException} if the thread is interrupted.
  */
 public final class Backups {
   private static final int COPY_BYTES = 1 << 16;
@@ -58,30 +58,30 @@ public final class Backups {
     this.settings = settings;
   }
 
-  /** Backups in files, and in buckets that are reached as the environment says. */
+  /** Returns an instance that takes its bucket access settings from the environment. */
   public static Backups unconfigured() {
     return new Backups(new ConfigDocument(ConfigFactory.empty()));
   }
 
   /**
-   * Backups in files, and in buckets that are reached as a configuration says.
+   * Returns an instance that takes its bucket access settings from a configuration file.
    *
-   * @param overrides as for {@link QuorateConfig#load(Path, NodeId, Map)}
+   * @param overrides see {@link QuorateConfig#load(Path, NodeId, Map)}
    */
   public static Backups configured(Path config, Map<String, String> overrides) {
     return new Backups(new ConfigDocument(ConfigSource.read(config, overrides)));
   }
 
   /**
-   * What {@link #take} would do.
+   * The result of a dry run of {@link #take}.
    *
-   * @param from the replica that would be asked first
-   * @param to where the backup would be
-   * @param aboutBytes size of that replica's newest snapshot; 0 if it has none
+   * @param from the replica that would be tried first
+   * @param to the destination of the backup
+   * @param aboutBytes the size of that replica's latest snapshot, or 0 if it has none
    */
   public record Intent(ReplicaReport from, String to, long aboutBytes) {}
 
-  /** Finds out what {@link #take} would do; changes nothing. */
+  /** Performs a dry run of {@link #take}. */
   public Intent intend(QuorateClient client, String to) throws IOException {
     BackupPlaces.Named named = named(to);
     try (BackupStore store = place(named).open()) {
@@ -101,10 +101,10 @@ public final class Backups {
   }
 
   /**
-   * Backs a running group up: everything that was acknowledged before the call is in it. Taken from
-   * a follower if there is one; if that fails, from the next replica.
+   * Backs up a running group, including every command acknowledged before this call. Followers are
+   * preferred as the source. If one replica fails, the next is tried.
    *
-   * @param to name of the backup; there must be none of this name
+   * @param to the path or address of the backup, which must not exist yet
    */
   public BackupManifest take(QuorateClient client, String to, BackupProgress progress)
       throws IOException {
@@ -146,7 +146,7 @@ public final class Backups {
       try {
         write(store, name, manifest, snapshot, progress);
         return manifest;
-      } catch (UncheckedIOException e) { // of the replica; the place fails otherwise
+      } catch (UncheckedIOException e) { // the replica failed; the store throws IOException
         failures.add(unlessInterrupted(Objects.requireNonNullElse(e.getCause(), e)));
       }
     }
@@ -196,7 +196,7 @@ public final class Backups {
     }
   }
 
-  /** What a backup says of itself; its content is not read. */
+  /** Returns the manifest of a backup without reading its content. */
   public BackupManifest describe(String from) throws IOException {
     BackupPlaces.Named named = named(from);
     try (BackupStore store = place(named).open()) {
@@ -213,9 +213,9 @@ public final class Backups {
   }
 
   /**
-   * Reads a backup to its end.
+   * Reads an entire backup and verifies its checksums.
    *
-   * @throws DamagedBackup it is not as it was written; says what is wrong
+   * @throws DamagedBackup if the backup is corrupt
    */
   public BackupManifest verify(String from, BackupProgress progress) throws IOException {
     BackupPlaces.Named named = named(from);
@@ -227,7 +227,7 @@ public final class Backups {
             new CheckedContent(place, in, manifest.sizeBytes(), manifest.sha256(), progress);
         try {
           read(manifest, content);
-        } catch (SnapshotMismatch e) { // of a later release, unless it is damaged
+        } catch (SnapshotMismatch e) { // either corrupt or written by a later release
           content.prove();
           throw e;
         }
@@ -250,20 +250,21 @@ public final class Backups {
     }
     for (SnapshotSection section : SnapshotSection.values()) {
       if (section != SnapshotSection.OUTBOX || snapshot.hasOutbox()) {
-        snapshot.section(section).close(); // which reads and checks all of it
+        snapshot.section(section).close(); // reads and verifies the whole section
       }
     }
     snapshot.finish();
   }
 
   /**
-   * Finds out how a backup becomes a new group; changes nothing before {@link
-   * RestorePlan#carryOut}.
+   * Plans the restore of a backup as a new group. Nothing changes until {@link
+   * RestorePlan#carryOut} is called.
    *
-   * @param config of the new group: its name, backend and members may be other ones
-   * @param node only this member; empty: all that have addresses of this machine
-   * @param restore number of the restore, where members are prepared on several machines: that of
-   *     the plan which was carried out first; empty: this one is the first
+   * @param config the new group's configuration; its name, backend and members may differ from the
+   *     original's
+   * @param node the member to restore, or empty for all members with an address on this machine
+   * @param restore empty on the first machine; on further machines, the restore number of the first
+   *     machine's plan
    */
   public RestorePlan planRestore(
       String from,

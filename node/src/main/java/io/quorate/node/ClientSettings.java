@@ -9,21 +9,25 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 
 /**
- * How a client waits, retries and answers.
+ * Immutable timeout, retry and callback settings of a client.
  *
  * <pre>{@code
  * QuorateClient.connect(group, ClientSettings.DEFAULT.withTimeout(Duration.ofSeconds(5)));
  * }</pre>
  */
 public final class ClientSettings {
-  /** 30 s for a call, 2 s for an attempt, retries after 2 ms to 200 ms, 1,024 unanswered. */
+  /**
+   * The defaults: 30 s per call, 2 s per attempt, a retry backoff from 2 ms to 200 ms, and 1,024
+   * in-flight commands per session.
+   */
   public static final ClientSettings DEFAULT = new ClientSettings(ClientOptions.DEFAULT);
 
   /**
-   * Runs callbacks on the threads that bring the answers: those of a replica in this process, and
-   * of connections. Saves a few microseconds of processor time for each answer. A callback must
-   * then neither block nor take long: one that sleeps stops the replica's state machine, one that
-   * waits for another answer waits for ever.
+   * An executor that runs callbacks directly on the replica or network thread that delivers the
+   * response. This saves a few microseconds of CPU time per response.
+   *
+   * <p>Callbacks must be short and must not block. One that sleeps stalls the local replica's state
+   * machine, and one that waits for another response deadlocks.
    */
   public static final Executor DIRECT = ClientOptions.DIRECT;
 
@@ -33,7 +37,7 @@ public final class ClientSettings {
     this.options = options;
   }
 
-  /** After this a call ends that was given no time of its own. */
+  /** Returns a copy with the given timeout for calls that do not specify one. */
   public ClientSettings withTimeout(Duration timeout) {
     return with(
         timeout,
@@ -43,21 +47,21 @@ public final class ClientSettings {
         options.windowMax());
   }
 
-  /** A replica that answers nothing for so long is left for another one. */
+  /** Returns a copy that switches to another replica after this long without a response. */
   public ClientSettings withAttemptTimeout(Duration attempt) {
     return with(
         options.timeout(), attempt, options.retryMin(), options.retryMax(), options.windowMax());
   }
 
   /**
-   * Pauses before retries: the first one, and the longest. In between each is twice the last one,
-   * with jitter. While no leader is known they stay short for the first dozen.
+   * Returns a copy with the given initial and maximum retry backoff. The backoff doubles with each
+   * retry and has jitter. While no leader is known, it stays short for the first twelve retries.
    */
   public ClientSettings withRetries(Duration first, Duration longest) {
     return with(options.timeout(), options.attemptTimeout(), first, longest, options.windowMax());
   }
 
-  /** Commands of one session that may be unanswered at a time, 1 to 1,024. */
+  /** Returns a copy with the given limit on in-flight commands per session, from 1 to 1,024. */
   public ClientSettings withWindow(int commands) {
     return with(
         options.timeout(),
@@ -68,15 +72,15 @@ public final class ClientSettings {
   }
 
   /**
-   * Runs what callers attach to their futures. By default each answer gets a virtual thread, so
-   * that callbacks may block, and run in no particular order. An executor of one thread runs them
-   * in the order in which answers came; {@link #DIRECT} is the fastest.
+   * Returns a copy that runs the callbacks of futures on the given executor. By default each
+   * response gets a virtual thread, so callbacks may block and run in no particular order. A
+   * single-threaded executor runs them in response order. {@link #DIRECT} is the fastest.
    */
   public ClientSettings withCallbacks(Executor executor) {
     return new ClientSettings(options.withCallbacks(Objects.requireNonNull(executor, "executor")));
   }
 
-  /** Has the commands of sessions traced. */
+  /** Returns a copy that traces session commands with the given tracer. */
   public ClientSettings withTracer(CommandTracer tracer) {
     return new ClientSettings(options.withTracer(Objects.requireNonNull(tracer, "tracer")));
   }
@@ -101,7 +105,7 @@ public final class ClientSettings {
     return time;
   }
 
-  /** As the runtime takes them. */
+  /** Returns the internal form of these settings. */
   ClientOptions options() {
     return options;
   }

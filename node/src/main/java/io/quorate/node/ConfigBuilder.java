@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A configuration that is written in the program instead of a file: the same keys, the same values
- * and the same checks.
+ * Builds a configuration in code. Keys, values and validation are the same as for a file.
  *
  * <pre>{@code
  * ConfigBuilder orders =
@@ -32,7 +31,7 @@ import java.util.Map;
  * QuorateClient client = QuorateClient.connect(orders.clients());
  * }</pre>
  *
- * <p>System properties and the environment change nothing of it. Not safe for several threads.
+ * <p>System properties and environment variables are ignored. This class is not thread-safe.
  */
 public final class ConfigBuilder {
   private final Map<String, String> settings = new LinkedHashMap<>();
@@ -40,11 +39,11 @@ public final class ConfigBuilder {
   ConfigBuilder() {}
 
   /**
-   * Gives a setting its value.
+   * Sets a configuration value.
    *
-   * @param key as in a file, below {@code quorate}: {@code raft.pre-vote}
-   * @param value a {@link Duration}, or anything whose text is as in a file: {@code true}, {@code
-   *     7}, {@code "64 MiB"}, a path
+   * @param key the key relative to {@code quorate}, such as {@code raft.pre-vote}
+   * @param value a {@link Duration}, or any object whose string form is valid in a file, such as
+   *     {@code true}, {@code 7}, {@code "64 MiB"} or a path
    */
   public ConfigBuilder set(String key, Object value) {
     try {
@@ -58,38 +57,38 @@ public final class ConfigBuilder {
   }
 
   /**
-   * Names a member of the group.
+   * Adds a member of the group.
    *
-   * @param address host and port, such as {@code 10.0.0.1:7400}
+   * @param address the host and port, such as {@code 10.0.0.1:7400}
    */
   public ConfigBuilder member(String node, String address) {
     return set(ConfigUtil.joinPath("members", NodeId.of(node).value()), address);
   }
 
   /**
-   * The configuration of one of the members.
+   * Builds the configuration of one member.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException if the configuration is invalid
    */
   public QuorateConfig node(String node) {
     return new ConfigReader(values()).node(NodeId.of(node));
   }
 
   /**
-   * The configuration of a replica that is to join the group, which runs already. It waits until
-   * the group takes it in, as one that was started with {@code serve --join}.
+   * Builds the configuration of a replica that joins a running group. As with {@code serve --join},
+   * the replica waits until it is added to the group.
    *
-   * @param address where it listens: host and port
-   * @throws ConfigurationException with everything that is wrong with it
+   * @param address the host and port to listen on
+   * @throws ConfigurationException if the configuration is invalid
    */
   public QuorateConfig joining(String node, String address) {
     return new ConfigReader(values()).newcomer(NodeId.of(node), Endpoint.parse(address));
   }
 
   /**
-   * What clients of the group have to know.
+   * Builds the configuration for clients of the group.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException if the configuration is invalid
    */
   public GroupConfig clients() {
     return ConfigReader.group(values());

@@ -33,25 +33,25 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all keys once, gathers all errors, and throws them together. */
+/** Reads a configuration and reports all errors in one {@link ConfigurationException}. */
 final class ConfigReader {
-  /** Sections that may stand in a file whatever the backend, so that switching is one line. */
+  /** Sections allowed with any backend, so that switching backends is a one-line change. */
   private static final List<String> BACKENDS = List.of("raft", "vsr", "s3", "paxos");
 
-  /** Sections of the storage that we ship, by its name and by that of before. */
+  /** The current and former section names of the built-in storage engine. */
   private static final List<String> STORAGES = List.of("disk", "rocksdb");
 
   private final ConfigDocument document;
   private final ConfigSection root;
 
-  /** Clients take part in no protocol and store nothing: they need not have what does. */
+  /** Whether this reads for a client, which needs no backend or storage plugin. */
   private final boolean client;
 
   ConfigReader(Config config) {
     this(new ConfigDocument(config), false);
   }
 
-  /** Over what a file says, some of which is followed when that changes. */
+  /** Creates a reader for a source that can be reread, so that some settings can be reloaded. */
   ConfigReader(Supplier<Config> source) {
     this(new ConfigDocument(source.get(), source), false);
   }
@@ -62,37 +62,34 @@ final class ConfigReader {
     this.client = client;
   }
 
-  /** The configuration of one replica; throws {@link ConfigurationException}. */
+  /** Reads the configuration of one replica. */
   QuorateConfig node(NodeId node) {
     return read(node, false, null);
   }
 
   /**
-   * The configuration of a replica that is to join a group.
+   * Reads the configuration of a replica that joins an existing group.
    *
-   * @param address null: as the members say
+   * @param address the listen address, or null to take it from {@code members}
    */
   QuorateConfig newcomer(NodeId node, @Nullable Endpoint address) {
     return read(node, true, address);
   }
 
-  /**
-   * What is the same for all replicas; that of the first one. Throws {@link
-   * ConfigurationException}.
-   */
+  /** Reads the first member's configuration, for callers that need only group-wide settings. */
   QuorateConfig anyNode() {
     return read(null, false, null, false);
   }
 
-  /** The configuration of the group's clients; throws {@link ConfigurationException}. */
+  /** Reads the configuration for clients of the group. */
   static GroupConfig group(Config config) {
     return new ConfigReader(new ConfigDocument(config), true).read(null, false, null).groupConfig();
   }
 
   /**
-   * The transport on the class path, for clients without a file.
+   * Configures the transport on the class path, for clients without a configuration file.
    *
-   * @param settings by their keys, such as {@code tls.authority}; others have their defaults
+   * @param settings values by key, such as {@code tls.authority}; other keys have their defaults
    */
   static Module transport(Map<String, String> settings) {
     ConfigReader reader = new ConfigReader(new ConfigDocument(ConfigSource.values(settings)), true);
@@ -119,9 +116,9 @@ final class ConfigReader {
   }
 
   /**
-   * Reads everything.
+   * Reads and validates all settings.
    *
-   * @param connects whether it must name a member, since none is known otherwise
+   * @param connects whether {@code members} is required because no other address is known
    */
   private QuorateConfig read(
       @Nullable NodeId wanted, boolean joins, @Nullable Endpoint address, boolean connects) {
@@ -137,7 +134,7 @@ final class ConfigReader {
     String dataName = root.text("data-dir", "data");
     Path dataDir =
         wanted == null
-            ? root.path("data-dir", dataName) // clients have none
+            ? root.path("data-dir", dataName) // clients create no data directory
             : root.newFolder("data-dir", dataName);
     NodeId node = node(wanted, members, dataDir.resolve(group.value()));
     @Nullable SessionSettings sessions = checked(this::sessions);
@@ -237,7 +234,10 @@ final class ConfigReader {
         .anyMatch(plugin -> plugin.name().equals(backend) && plugin.findsMembers());
   }
 
-  /** Whoever has a folder may have joined since: its own files know where it is. */
+  /**
+   * Accepts an unlisted node that has a data directory: it may have joined later, and then its
+   * address is stored there.
+   */
   private NodeId node(@Nullable NodeId wanted, SortedMap<NodeId, Endpoint> members, Path ofGroup) {
     if (wanted != null
         && !members.isEmpty()
@@ -259,7 +259,7 @@ final class ConfigReader {
     return members.isEmpty() ? NodeId.of("unnamed") : members.firstKey();
   }
 
-  /** Without TLS any name will do that the name service knows. */
+  /** Rejects host names that may resolve but cannot be checked against a TLS certificate. */
   private void requireCheckableNames(SortedMap<NodeId, Endpoint> members) {
     members.forEach((node, endpoint) -> {
       if (endpoint.host().indexOf('_') >= 0) {
@@ -295,7 +295,7 @@ final class ConfigReader {
         logging.choice("format", ServeSettings.LogFormat.TEXT));
   }
 
-  /** A port alone is one of this machine only. */
+  /** Reads the HTTP endpoint. A port without a host binds to loopback. */
   private Optional<Endpoint> http() {
     Optional<String> text = root.optionalText("http");
     if (text.isEmpty()) {
@@ -358,7 +358,7 @@ final class ConfigReader {
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
-      return null; // which was said
+      return null; // a missing key is already reported
     }
     if (client && to.contains("://") && BackupPlaces.schemes().isEmpty()) {
       skip("backup");
@@ -431,7 +431,7 @@ final class ConfigReader {
     return module == null ? Modules.EMPTY_MODULE : module;
   }
 
-  /** Settings that do not go together are one more problem, unless they follow from another. */
+  /** Records a validation failure as a problem, unless the same read already reported one. */
   private <T> @Nullable T checked(Supplier<? extends @Nullable T> reading) {
     int before = document.problems().size();
     try {
@@ -444,7 +444,7 @@ final class ConfigReader {
     }
   }
 
-  /** Whether a client lacks what its file names for the replicas; the section stays unread then. */
+  /** Skips a plugin's section and returns true if this is a client without that plugin. */
   private boolean isLeftToReplicas(String name, List<String> installed) {
     boolean left =
         client && !installed.contains(name) && (installed.isEmpty() || BACKENDS.contains(name));
@@ -454,7 +454,7 @@ final class ConfigReader {
     return left;
   }
 
-  /** Those on the class path, and those that may stand in a file without being there. */
+  /** Returns the names of the installed backends and of all built-in ones. */
   private static List<String> backendNames() {
     return Stream.concat(installed(BackendPlugin.class).map(BackendPlugin::name), BACKENDS.stream())
         .distinct()

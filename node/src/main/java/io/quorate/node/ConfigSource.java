@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where settings come from: file, environment, system properties, overrides. */
+/** Loads settings from files, the environment, system properties and overrides. */
 final class ConfigSource {
   static final String ROOT = "quorate";
 
@@ -60,7 +60,7 @@ final class ConfigSource {
             .withFallback(parsed));
   }
 
-  /** Reads text below overrides; throws {@link ConfigurationException}. */
+  /** Parses HOCON text and applies overrides. Throws {@link ConfigurationException} if invalid. */
   static Config text(String hocon, Map<String, String> overrides) {
     try {
       return resolve(overrides(overrides).withFallback(ConfigFactory.parseString(hocon)));
@@ -69,7 +69,7 @@ final class ConfigSource {
     }
   }
 
-  /** Takes settings by their keys and nothing else; throws {@link ConfigurationException}. */
+  /** Uses only the given settings. Throws {@link ConfigurationException} if they conflict. */
   static Config values(Map<String, String> settings) {
     try {
       return resolve(ConfigFactory.parseMap(belowRoot(settings), "the program"));
@@ -94,7 +94,7 @@ final class ConfigSource {
     }
     try {
       if (Files.isRegularFile(file) && isAsTheLibraryReads(file, text)) {
-        return ConfigFactory.parseFile(file.toFile(), OPTIONS); // finds what the file includes
+        return ConfigFactory.parseFile(file.toFile(), OPTIONS); // resolves relative includes
       }
       if (INCLUDE.matcher(text).find()) {
         throw new ConfigurationException(
@@ -110,7 +110,10 @@ final class ConfigSource {
     }
   }
 
-  /** Letters in a comment may be of any encoding, as they always might; those in a value not. */
+  /**
+   * Parses a file that is not valid UTF-8. For compatibility, invalid bytes are accepted in
+   * comments, but not in values.
+   */
   private static Config parseForeign(Path file, ConfigurationException foreign) {
     try {
       Config parsed = ConfigFactory.parseFile(file.toFile(), OPTIONS);
@@ -152,7 +155,7 @@ final class ConfigSource {
     return full;
   }
 
-  /** As they are now: the library's own view of them is that of its first use. */
+  /** Reads the current system properties. The library would cache them on first use. */
   private static Config systemProperties() {
     return ConfigFactory.parseProperties(
             System.getProperties(),
@@ -171,7 +174,7 @@ final class ConfigSource {
         name + (line > 0 ? ", line " + line : "") + " is not valid HOCON: " + firstSentence(e));
   }
 
-  /** The library puts the place in front of the problem and long advice behind it: drop both. */
+  /** Strips the leading location and the trailing advice from the library's error message. */
   private static String firstSentence(ConfigException e) {
     String message = String.valueOf(e.getMessage());
     if (e.origin() != null) {

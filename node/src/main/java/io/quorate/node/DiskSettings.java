@@ -6,12 +6,12 @@ import io.quorate.node.config.Require;
 import java.time.Duration;
 
 /**
- * How a replica looks after its log.
+ * Settings for log maintenance.
  *
- * @param scrubEvery time between two readings of the whole log in search of damage; zero: never
+ * @param scrubEvery the interval between scans of the whole log for corruption; zero disables them
  */
 public record DiskSettings(Duration scrubEvery) {
-  /** Refuses a pace at which a replica would do little else. */
+  /** Checks that the interval is between zero and 365 days. */
   public DiskSettings {
     Require.between(scrubEvery, Duration.ZERO, Duration.ofDays(365), "quorate.disk.scrub-every");
   }

@@ -16,10 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A group as its clients see it: where its members are, and how to talk to them. Immutable.
+ * The immutable client-side configuration of a group: its members and how to connect to them.
  *
- * @param agreement hash of the settings on which all members must agree
- * @param transport module that binds {@link io.quorate.node.plugin.Network}
+ * @param agreement the hash of the settings on which all members must agree
+ * @param transport the module that binds {@link io.quorate.node.plugin.Network}
  */
 public record GroupConfig(
     GroupId group,
@@ -29,17 +29,17 @@ public record GroupConfig(
     String agreement,
     Module transport) {
 
-  /** Copies the members, so that nobody can change them afterwards. */
+  /** Makes an immutable copy of the members. */
   public GroupConfig {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
   }
 
   /**
-   * Reads the part of a configuration that clients need; the rest is checked all the same, as far
-   * as the class path has what reads it. A client needs a transport there, but neither backend nor
-   * storage; without the backend {@link #agreement} is not that of the members.
+   * Loads the client settings from a configuration file. Other settings are also validated if their
+   * plugin is on the class path. A client needs a transport plugin, but no backend or storage
+   * plugin. Without the backend, {@link #agreement} differs from the members' value.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException if the configuration is invalid
    */
   public static GroupConfig load(Path file, Map<String, String> overrides) {
     return ConfigReader.group(ConfigSource.read(file, overrides));

@@ -7,14 +7,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What people write that HOCON reads as something else, and what they should write. */
+/** Detects common HOCON syntax mistakes and suggests corrections. */
 final class HoconSlips {
   private static final Pattern QUOTED = Pattern.compile("\"(\\\\.|[^\"\\\\])*\"");
 
-  /** A slip in a line, and what to write in its place. */
+  /** The line number of a mistake and the suggested correction. */
   record Found(int line, String sentence) {}
 
-  /** A way to write something, and what is said about it; {@code %s} is what was found. */
+  /** A pattern for a mistake and its message, in which {@code %s} is the matched text. */
   private record Slip(Pattern pattern, String sentence) {
     Slip(String pattern, String sentence) {
       this(Pattern.compile(pattern), sentence);
@@ -40,11 +40,11 @@ final class HoconSlips {
   private HoconSlips() {}
 
   /**
-   * The slip in a line that could not be read, or in the one before it, where a fault may have
-   * begun.
+   * Looks for a common mistake in the line that failed to parse and in the previous line, where the
+   * error may have started.
    *
-   * @param line beginning with 1; less if it is not known
-   * @return null if the line has none of the usual ones
+   * @param line the line number, starting at 1; less than 1 if unknown
+   * @return the mistake, or null if none is recognized
    */
   static @Nullable Found find(String text, int line) {
     List<String> lines = text.lines().toList();

@@ -17,12 +17,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A replica whose group has lost a majority for good, and that is to go on as a group of one: what
- * it has counts, whatever of it was committed. What others acknowledged and it never got is lost.
- * Those who belonged to the old group are refused by the new one, and refuse it. Indexes and epochs
- * continue above all that the old group can have reached.
+ * Forces a replica to continue as a single-member group after a majority is permanently lost.
  *
- * <p>Holds the replica's files until it is closed.
+ * <p>Every entry in its log is treated as committed. Acknowledged commands that it never received
+ * are lost. The new group and the members of the old group reject each other. Indexes and epochs
+ * continue above any that the old group could have reached.
+ *
+ * <p>The replica's files stay open until this object is closed.
  */
 public final class LastSurvivor implements AutoCloseable {
   private final StorageEngine.Opened files;
@@ -39,11 +40,11 @@ public final class LastSurvivor implements AutoCloseable {
   }
 
   /**
-   * Reads what the replica has; changes nothing. Blocks.
+   * Opens and reads the replica's files without changing them. Blocks.
    *
-   * @throws ConfigurationException the backend has no such way, or the files are not whole; says
-   *     what to do instead
-   * @throws StartException there are no files of the replica, it runs, or another member does
+   * @throws ConfigurationException if the backend does not support this recovery or the files are
+   *     damaged; the message suggests an alternative
+   * @throws StartException if the replica has no files, or any member is running
    */
   public static LastSurvivor open(QuorateConfig config) {
     Plugins plugins = Plugins.of(config);
@@ -96,17 +97,17 @@ public final class LastSurvivor implements AutoCloseable {
     return new LastSurvivor(files, membership, start, second);
   }
 
-  /** The members until now, as the replica knows them. */
+  /** Returns the old group's members, as last known to the replica. */
   public Configuration members() {
     return membership.configuration();
   }
 
-  /** The last entry of its log. */
+  /** Returns the slot of the last log entry. */
   public long lastSlot() {
     return start.head().slot();
   }
 
-  /** Consensus time of its last entry, about. */
+  /** Returns the approximate consensus time of the last log entry. */
   public Instant lastWritten() {
     return Instant.EPOCH.plusNanos(start.head().timeFloorNanos());
   }
@@ -116,13 +117,13 @@ public final class LastSurvivor implements AutoCloseable {
     return start.floor();
   }
 
-  /** Makes it the only member. Whoever is to be with it joins anew. Blocks. */
+  /** Makes this replica the only member. Other replicas must join as new members. Blocks. */
   public void goOnAlone() {
     RecoveryClock.await(second);
     start.carryOut(new SecureRandom().nextLong() | 1);
   }
 
-  /** Frees the files. */
+  /** Closes the replica's files. */
   @Override
   public void close() {
     files.close();

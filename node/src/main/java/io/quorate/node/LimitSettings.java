@@ -6,13 +6,14 @@ import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Require;
 
 /**
- * What a replica admits before it answers {@link io.quorate.api.error.Overloaded}.
+ * Admission limits of a replica.
  *
- * @param command bytes of one command
- * @param inFlight bytes of commands that were admitted and are not yet applied
+ * @param command the maximum size of one command
+ * @param inFlight the maximum total size of commands accepted but not yet applied, beyond which the
+ *     replica responds with {@link io.quorate.api.error.Overloaded}
  */
 public record LimitSettings(DataSize command, DataSize inFlight) {
-  /** Refuses limits that admit nothing, or more than one message can carry. */
+  /** Checks that the limits are in range and that {@code inFlight} is at least {@code command}. */
   public LimitSettings {
     Require.between(
         command, DataSize.ofKibibytes(1), DataSize.ofMebibytes(16), "quorate.limits.command");

@@ -25,9 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Doors of the members of one group: that of this process, if it has one, and remote ones. Where a
- * member cannot be reached the others are asked for its address: it may have moved since the
- * configuration was written.
+ * The gateways to the local and remote members of a group. If a member is unreachable, the others
+ * are asked for its address, because the configured one may be outdated.
  */
 final class MemberDirectory implements GatewayDirectory {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
@@ -48,9 +47,10 @@ final class MemberDirectory implements GatewayDirectory {
   private boolean closed; // guarded by this
 
   /**
-   * A directory beside a replica: its own door needs no connection, and is asked first.
+   * Creates a directory for a client in a replica's process. The local gateway needs no connection
+   * and is tried first.
    *
-   * @param members as the replica knows them; its configuration may name others
+   * @param members the members known to the replica, which may differ from the configured ones
    */
   MemberDirectory(
       GroupId group,
@@ -62,7 +62,7 @@ final class MemberDirectory implements GatewayDirectory {
     doors.put(self, door);
   }
 
-  /** A directory for clients elsewhere. */
+  /** Creates a directory for a remote client. */
   MemberDirectory(GroupConfig group, Network network) {
     this(group.group(), group.members(), network, null);
   }
@@ -117,8 +117,8 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /**
-   * Once all whom a client knew were replaced, there would be nobody left to ask. So it asks in
-   * time, over the connections that it has.
+   * Refreshes the members over the existing connections. This must happen before all known members
+   * are replaced, or the client could no longer find the group.
    */
   @Override
   public void lookAround() {
@@ -159,7 +159,7 @@ final class MemberDirectory implements GatewayDirectory {
             });
   }
 
-  /** Who joined has its address in the log; founders are known from the configuration. */
+  /** Connects to new members. Only members that joined later have an address in the log. */
   private synchronized void meet(List<Member> members) {
     for (Member member : members) {
       NodeId node = member.node();
@@ -192,8 +192,8 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /**
-   * Members come and go. Whom somebody names and this client does not know, it knows from now on;
-   * whom nobody names any more, it forgets, if anybody said anything.
+   * Merges the member lists that other replicas returned. Adds unknown members, and removes the
+   * unreachable member if there were responses and none of them lists it.
    */
   synchronized void learn(NodeId missing, List<SortedMap<NodeId, Endpoint>> told) {
     SortedMap<NodeId, Endpoint> named = new TreeMap<>();
@@ -221,8 +221,9 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /**
-   * Tries the configured address and those that others know in turn: theirs may be newer, or of use
-   * only where they are. A member that answers where it is stays there: it was only not ready.
+   * Cycles through a member's configured address and those that other replicas report, which may be
+   * newer or reachable only from their network. Keeps the current address if the member responds
+   * there, because then it was just not ready.
    */
   synchronized void tryNext(NodeId node, Stream<Endpoint> told) {
     Stream<Endpoint> configured = Stream.ofNullable(members.get(node));
@@ -247,12 +248,12 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   private synchronized void move(NodeId node, RemoteReplica from, Endpoint to) {
-    if (from.equals(remotes.get(node))) { // else it was moved while it was asked
+    if (from.equals(remotes.get(node))) { // otherwise the address changed during the probe
       connect(node, to);
     }
   }
 
-  /** Turns to where others say that a member listens; false if that is where it was looked for. */
+  /** Reconnects at the address that other replicas report. Returns false if there is no new one. */
   synchronized boolean tryAsTold(NodeId node) {
     Endpoint elsewhere = told.get(node);
     if (elsewhere == null || elsewhere.equals(addresses.get(node)) || !remotes.containsKey(node)) {
@@ -262,7 +263,7 @@ final class MemberDirectory implements GatewayDirectory {
     return true;
   }
 
-  /** Where those listen that are known; of a replica of this process, as it is configured. */
+  /** Returns the addresses of the known members, with the configured one for the local replica. */
   synchronized SortedMap<NodeId, Endpoint> addresses() {
     SortedMap<NodeId, Endpoint> known = new TreeMap<>(addresses);
     known.keySet().retainAll(nodes);
@@ -273,7 +274,7 @@ final class MemberDirectory implements GatewayDirectory {
     return Collections.unmodifiableSortedMap(known);
   }
 
-  /** Learns from whoever answers first, and forgets whom it does not name; blocks. */
+  /** Replaces the member list with that of the first replica to respond. Blocks. */
   void find(Duration timeout) {
     CompletableFuture<SortedMap<NodeId, Endpoint>> first = new CompletableFuture<>();
     List<CompletableFuture<Void>> answers = new ArrayList<>();

@@ -24,24 +24,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the nodes that a configuration names, before a replica does what they may contradict: so
- * that no group gets a second one under its name. Who does not answer has no say. Blocks.
+ * Probes the configured nodes before a start or recovery, to avoid creating two groups with the
+ * same name. Nodes that do not respond are ignored. All methods block.
  */
 final class Neighbours {
-  /** A machine that is switched off delays the very first start by this. */
+  /** The probe timeout at bootstrap. A machine that is down delays the first start by this long. */
   private static final Duration PATIENCE_OF_FOUNDERS = Duration.ofSeconds(10);
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** Longer than either: connections end their questions themselves. */
+  /** Longer than both probe timeouts, which the connections enforce themselves. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(12);
 
   private Neighbours() {}
 
   /**
-   * Before a replica that remembers no group founds one with others. Blocks.
+   * Checks that a new replica can safely bootstrap a group with the configured nodes.
    *
-   * @throws StartException one of them belongs to the group already, with other members
+   * @throws StartException if one of them already belongs to this group with different members
    */
   static void refuseToFound(QuorateConfig config, Network network) {
     List<NodeId> configured = List.copyOf(config.members().keySet());
@@ -64,10 +64,9 @@ final class Neighbours {
   }
 
   /**
-   * Before a replica goes on whose configuration names nodes that its group has never had: they may
-   * have founded one without it. Blocks.
+   * Checks the configured nodes that have never been members of this replica's group.
    *
-   * @throws StartException they have
+   * @throws StartException if they have bootstrapped a separate group with the same name
    */
   static void refuseBeside(QuorateConfig config, Network network, Configuration founders) {
     List<NodeId> strangers =
@@ -99,7 +98,7 @@ final class Neighbours {
     });
   }
 
-  /** A member that runs; null if none answers. */
+  /** Returns a running member, or null if none responds. */
   static @Nullable NodeId running(QuorateConfig config) {
     Network network = QuorateClient.network(config.groupConfig().transport());
     NavigableMap<NodeId, Introduction> answers =
@@ -133,7 +132,7 @@ final class Neighbours {
         try {
           known.put(node, Waits.on(answer, ANSWER_MAX));
         } catch (IOException | ExecutionException e) {
-          return; // not there, or of another group: its handshake will tell
+          return; // down, or in another group, which the handshake will detect
         }
       });
       return known;

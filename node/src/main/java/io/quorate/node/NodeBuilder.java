@@ -28,8 +28,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica with what it does beside replicating, see {@link QuorateNode#builder}. Not safe for
- * several threads.
+ * Builds a replica with effect handlers, role listeners, leader tasks and tracing. Obtain a builder
+ * from {@link QuorateNode#builder}. This class is not thread-safe.
  */
 public final class NodeBuilder {
   private final QuorateConfig config;
@@ -49,30 +49,31 @@ public final class NodeBuilder {
     }
   }
 
-  /** A type without a format is named now rather than by the first command. */
+  /** Fails now, rather than at the first command, if a type has no codec. */
   private static void requireCodec(Supplier<Codec<?>> codec) {
     try {
       Codec<?> unused = codec.get();
     } catch (IllegalArgumentException e) {
       throw e;
     } catch (RuntimeException e) {
-      // a method of the state machine's own, which may have no use for queries
+      // An override may throw, for example if the state machine supports no queries.
     }
   }
 
-  /** As {@link #effects(String, EffectHandler, EffectOptions)}, with the default options. */
+  /** Like {@link #effects(String, EffectHandler, EffectOptions)}, with the default options. */
   public NodeBuilder effects(String type, EffectHandler handler) {
     return effects(type, handler, EffectOptions.DEFAULT);
   }
 
   /**
-   * Has effects of a type done by a handler while this replica leads. Give every replica the same
-   * handlers: what the leader has none for waits for one that has.
+   * Registers the handler that executes effects of a type while this replica is the leader.
+   * Register the same handlers on every replica: an effect stays pending until a leader has a
+   * handler for it.
    *
-   * @throws IllegalArgumentException if the type has a handler already
+   * @throws IllegalArgumentException if the type is invalid or already has a handler
    */
   public NodeBuilder effects(String type, EffectHandler handler, EffectOptions options) {
-    Effect unused = Effect.of(type, new byte[0]); // names what is wrong with the type
+    Effect unused = Effect.of(type, new byte[0]); // validates the type
     Registered registered =
         new Registered(
             Objects.requireNonNull(handler, "handler"), Objects.requireNonNull(options, "options"));
@@ -83,9 +84,9 @@ public final class NodeBuilder {
   }
 
   /**
-   * Tells a listener where this replica stands in its group: first as it starts, then each change
-   * of role, epoch or leader, in order, on a thread of its own. One that blocks or throws holds up
-   * nothing; what it missed meanwhile may be left out, the last change never is.
+   * Registers a listener that receives the initial role and then each change of role, epoch or
+   * leader. It is called in order, on a dedicated thread, and may block or throw without affecting
+   * the replica. A slow listener may miss intermediate changes, but always receives the latest.
    */
   public NodeBuilder onRole(Consumer<RoleChange> listener) {
     listeners.add(Objects.requireNonNull(listener, "listener"));
@@ -93,13 +94,13 @@ public final class NodeBuilder {
   }
 
   /**
-   * Has something done by whichever replica leads; give every replica the same.
+   * Registers a task that runs only on the leader. Register the same tasks on every replica.
    *
    * <pre>{@code
    * .whileLeading(lead -> lead.every(Duration.ofMinutes(1), () -> lead.submit(rates()).join()))
    * }</pre>
    *
-   * @param duty called anew for every leadership of this replica, see {@link Lead}
+   * @param duty called each time this replica becomes the leader; see {@link Lead}
    */
   public NodeBuilder whileLeading(Lead.Duty duty) {
     duties.add(Objects.requireNonNull(duty, "duty"));
@@ -107,15 +108,15 @@ public final class NodeBuilder {
   }
 
   /**
-   * Has single commands traced: as this replica applies them, and as the callers of {@link
-   * QuorateNode#log} see them. Other clients have a tracer in their {@link ClientSettings}.
+   * Sets the tracer for commands that this replica applies and for those submitted through {@link
+   * QuorateNode#log}. Other clients set a tracer in their {@link ClientSettings}.
    */
   public NodeBuilder tracer(CommandTracer told) {
     tracer = Objects.requireNonNull(told, "told");
     return this;
   }
 
-  /** As {@link QuorateNode#start(QuorateConfig, StateMachine)}. */
+  /** Starts the replica. See {@link QuorateNode#start(QuorateConfig, StateMachine)}. */
   public QuorateNode start() {
     return start(UnaryOperator.identity(), UnaryOperator.identity());
   }

@@ -38,8 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A remote client of one group: the same {@link ReplicatedLog} that a replica has in its own
- * process, and what operators ask.
+ * A remote client of one group. It provides a {@link ReplicatedLog} and administrative operations.
  *
  * <pre>{@code
  * try (QuorateClient client = QuorateClient.connect(List.of(Endpoint.parse("10.0.0.1:7101")))) {
@@ -47,7 +46,7 @@ import java.util.concurrent.ExecutionException;
  * }
  * }</pre>
  *
- * <p>Safe for several threads. Connections are made as needed and repaired by themselves.
+ * <p>This class is thread-safe. It connects on demand and reconnects automatically.
  */
 public final class QuorateClient implements AutoCloseable {
   private static final Duration INTRODUCTION_LEAST = Duration.ofSeconds(3);
@@ -66,12 +65,14 @@ public final class QuorateClient implements AutoCloseable {
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
   }
 
-  /** Turns to the members of a configured group; returns at once, even if none can be reached. */
+  /**
+   * Creates a client for a configured group. Returns immediately, even if no member is reachable.
+   */
   public static QuorateClient connect(GroupConfig group) {
     return connect(group, ClientSettings.DEFAULT);
   }
 
-  /** As {@link #connect(GroupConfig)}, with custom timeouts and callbacks. */
+  /** Like {@link #connect(GroupConfig)}, with custom timeouts and callbacks. */
   public static QuorateClient connect(GroupConfig group, ClientSettings settings) {
     return new QuorateClient(
         group, network(group.transport()), new SystemClock(), settings.options());
@@ -88,16 +89,19 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Asks the replicas at these addresses for the other members, and turns to all of them. Plain
-   * connections; with TLS use a configuration. Blocks for a few seconds at most.
+   * Creates a client that discovers the group from the replicas at the given addresses. Blocks
+   * until each has responded or timed out. Connections are plaintext; for TLS, use a configuration.
    *
-   * @throws StartException none of them can be reached, or they belong to different groups
+   * @throws StartException if no replica is reachable, or they belong to different groups
    */
   public static QuorateClient connect(List<Endpoint> endpoints) {
     return connect(endpoints, ClientSettings.DEFAULT);
   }
 
-  /** As {@link #connect(List)}, with custom timeouts and callbacks. */
+  /**
+   * Like {@link #connect(List)}, with custom timeouts and callbacks. Discovery waits for up to a
+   * third of the call timeout or 3 seconds, whichever is longer.
+   */
   public static QuorateClient connect(List<Endpoint> endpoints, ClientSettings settings) {
     return connect(endpoints, Map.of(), settings);
   }
@@ -113,11 +117,11 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * As {@link #connect(List, ClientSettings)}, with settings of the connections.
+   * Like {@link #connect(List, ClientSettings)}, with connection settings.
    *
-   * @param connections with the keys of a file, such as {@code tls.authority} and {@code
+   * @param connections values by configuration key, such as {@code tls.authority} and {@code
    *     grpc.token-file}
-   * @throws io.quorate.node.config.ConfigurationException with everything that is wrong with them
+   * @throws io.quorate.node.config.ConfigurationException if the connection settings are invalid
    */
   public static QuorateClient connect(
       List<Endpoint> endpoints, Map<String, String> connections, ClientSettings settings) {
@@ -175,16 +179,16 @@ public final class QuorateClient implements AutoCloseable {
     if (first == null) {
       throw new StartException("no replica can be reached: " + String.join("; ", failures));
     }
-    members.putAll(reached); // an address that worked is better than a configured one
+    members.putAll(reached); // prefer addresses that are known to work
     return new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
   }
 
   /**
-   * Finds out whether the configured members are of the configured group at all. Returns as soon as
-   * one says so, and also when none can be reached: that may be mended by waiting. Blocks for a
-   * second at most, if no member answers.
+   * Checks that the configured addresses belong to the configured group. Returns as soon as one
+   * member confirms this. Also returns normally if no member responds within one second, because
+   * the outage may be temporary.
    *
-   * @throws StartException members answer, but all that do are of another group
+   * @throws StartException if some replicas respond and all of them belong to another group
    */
   public void requireGroup() {
     CompletableFuture<Void> found = new CompletableFuture<>();
@@ -215,7 +219,7 @@ public final class QuorateClient implements AutoCloseable {
     CompletableFuture.anyOf(found, all).join();
     asked.forEach(RemoteReplica::close);
     if (!found.isDone() && !strangers.isEmpty()) {
-      Collections.sort(strangers); // they came in any order
+      Collections.sort(strangers); // responses arrive in any order
       throw new StartException(
           "the configuration is of group %s, but %s; correct the group or the addresses"
               .formatted(group.group(), String.join(", ", strangers)));
@@ -226,19 +230,19 @@ public final class QuorateClient implements AutoCloseable {
     return Plugins.instance(Network.class, transport);
   }
 
-  /** The replicated state machine; closing it closes this client. */
+  /** Returns the replicated log. Closing it closes this client. */
   public ReplicatedLog log() {
     return log;
   }
 
-  /** The members of the group with their addresses, as far as they are known here. */
+  /** Returns the members known to this client, with their addresses. */
   public SortedMap<NodeId, Endpoint> members() {
     return directory.addresses();
   }
 
   /**
-   * Asks who belongs to the group by now, and where each listens; {@link #members} knows it then.
-   * Blocks until one of them has answered, or until none did in time.
+   * Refreshes {@link #members} from the group. Blocks until one replica responds or all requests
+   * have failed or timed out.
    */
   public void findMembers(Duration timeout) {
     directory.find(timeout);
@@ -263,17 +267,19 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * What people should know of the connections before it gets in the way, a sentence each, such as
-   * a certificate that expires within 30 days; mostly empty.
+   * Returns warnings about the connections, such as a certificate that expires within 30 days. Each
+   * is one sentence. The list is usually empty.
    */
   public List<String> notices() {
     return network.notices();
   }
 
   /**
-   * Asks one replica how it is; fails with {@link java.io.IOException}, in one sentence, if it
-   * cannot be reached in time. The {@link io.quorate.api.ReplicaSummary} in the answer is what
-   * programs need, the rest is for tools.
+   * Requests the status of one replica. Applications should use only the {@link
+   * io.quorate.api.ReplicaSummary} methods of the result; the rest is for tools.
+   *
+   * @return a future that fails with {@link java.io.IOException} if the replica is not reachable in
+   *     time
    */
   public CompletableFuture<ReplicaReport> report(NodeId node, Duration timeout) {
     Answer<ReplicaReport> answer = new Answer<>(ClientOptions.DEFAULT.callbacks());
@@ -295,17 +301,18 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Asks {@code leader} to hand leadership over; fails with a {@link
-   * io.quorate.api.error.ConsensusException} when it does not lead or cannot.
+   * Asks {@code leader} to transfer leadership.
    *
-   * @param target empty: to the replica that is furthest
+   * @param target the new leader, or empty for the most up-to-date replica
+   * @return a future that fails with a {@link io.quorate.api.error.ConsensusException} if the
+   *     replica is not the leader or cannot transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(NodeId leader, Optional<NodeId> target) {
     return new AdminCalls(remote(leader).gateway())
         .call(new AdminCommand.TransferLeadership(target.orElse(null)));
   }
 
-  /** Asks one replica for a snapshot now; completes when it is durable. */
+  /** Triggers a snapshot on one replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot(NodeId node) {
     return new AdminCalls(remote(node).gateway()).call(new AdminCommand.TakeSnapshot());
   }
@@ -340,7 +347,6 @@ public final class QuorateClient implements AutoCloseable {
     return log.settle(new Settlement.Dropped(effect));
   }
 
-  /** The door of one replica. */
   Gateway gateway(NodeId node) {
     return remote(node).gateway();
   }
@@ -353,7 +359,7 @@ public final class QuorateClient implements AutoCloseable {
     return remote;
   }
 
-  /** Ends all calls, each with what is known of it, and the connections. */
+  /** Closes the connections. Pending calls complete with the outcome known so far. */
   @Override
   public void close() {
     log.close();

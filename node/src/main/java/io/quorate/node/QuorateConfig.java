@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The checked configuration of one replica. Immutable.
+ * The validated, immutable configuration of one replica.
  *
- * <p>Values come, the first that is there, from the given overrides, from system properties ({@code
- * -Dquorate.raft.pre-vote=false}), from the environment ({@code
- * CONFIG_FORCE_quorate_raft_pre__vote=false}), from the file, from the defaults.
+ * <p>In order of precedence, values come from explicit overrides, system properties ({@code
+ * -Dquorate.raft.pre-vote=false}), environment variables ({@code
+ * CONFIG_FORCE_quorate_raft_pre__vote=false}), the file, and the defaults.
  */
 public final class QuorateConfig {
   private final NodeId node;
@@ -70,29 +70,29 @@ public final class QuorateConfig {
   }
 
   /**
-   * Reads a configuration for one of the members of its group.
+   * Loads the configuration of one member from a file.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException if the configuration is invalid
    */
   public static QuorateConfig load(Path file, NodeId node) {
     return load(file, node, Map.of());
   }
 
   /**
-   * As {@link #load(Path, NodeId)}, with values that win over everything else.
+   * Like {@link #load(Path, NodeId)}, with values that override all other sources.
    *
-   * @param overrides by key, with or without the leading {@code quorate.}
+   * @param overrides values by key, with or without the {@code quorate.} prefix
    */
   public static QuorateConfig load(Path file, NodeId node, Map<String, String> overrides) {
     return following(file, overrides).node(node);
   }
 
   /**
-   * Reads a configuration for a replica that is to join a group which runs already. It waits until
-   * the group takes it in; once it has, this is as good as {@link #load(Path, NodeId, Map)}.
+   * Loads the configuration of a replica that joins a running group. The replica waits until it is
+   * added. After that, this method is equivalent to {@link #load(Path, NodeId, Map)}.
    *
-   * @param file names members of the group, through which it is found
-   * @param address where the new replica listens; empty: as the file says
+   * @param file a configuration that lists existing members, which are used to find the group
+   * @param address the listen address, or empty to take it from the file
    */
   public static QuorateConfig joining(
       Path file, NodeId node, Optional<Endpoint> address, Map<String, String> overrides) {
@@ -105,86 +105,86 @@ public final class QuorateConfig {
   }
 
   /**
-   * As {@link #load(Path, NodeId)}, from text instead of a file; without system properties and
-   * environment.
+   * Like {@link #load(Path, NodeId)}, but parses a string. System properties and environment
+   * variables do not override its values.
    */
   public static QuorateConfig parse(String hocon, NodeId node) {
     return parse(hocon, node, Map.of());
   }
 
   /**
-   * As {@link #parse(String, NodeId)}, with values that win over the text.
+   * Like {@link #parse(String, NodeId)}, with values that override the text.
    *
-   * @param overrides by key, with or without the leading {@code quorate.}
+   * @param overrides values by key, with or without the {@code quorate.} prefix
    */
   public static QuorateConfig parse(String hocon, NodeId node, Map<String, String> overrides) {
     return new ConfigReader(ConfigSource.text(hocon, overrides)).node(node);
   }
 
-  /** Begins a configuration in the program, with the keys of a file and nothing set. */
+  /** Returns an empty builder for configuring Quorate in code. */
   public static ConfigBuilder builder() {
     return new ConfigBuilder();
   }
 
-  /** The replica that this configuration is for. */
+  /** Returns the id of this replica. */
   public NodeId node() {
     return node;
   }
 
-  /** Name of the group. */
+  /** Returns the id of the group. */
   public GroupId group() {
     return group.group();
   }
 
-  /** Name of the consensus protocol. */
+  /** Returns the name of the consensus backend. */
   public String backend() {
     return group.backend();
   }
 
-  /** Whether the replica is to join a group, rather than to found one if there is none. */
+  /** Returns true if the replica only joins an existing group and never bootstraps one. */
   public boolean joins() {
     return joins;
   }
 
   /**
-   * The members with their addresses, as the configuration has them: who founds the group, and
-   * through whom it is found later. Who belongs to it by now, the group itself knows.
+   * Returns the configured members and their addresses. They are used to bootstrap the group and
+   * later to find it. The current membership may differ.
    */
   public SortedMap<NodeId, Endpoint> members() {
     return group.members();
   }
 
-  /** What this replica's clients have to know. */
+  /** Returns the configuration for clients of this group. */
   public GroupConfig groupConfig() {
     return group;
   }
 
-  /** This replica's own folder: {@code <data-dir>/<group>/<node>}. */
+  /** Returns this replica's data directory, {@code <data-dir>/<group>/<node>}. */
   public Path dataDirectory() {
     return dataDirectory;
   }
 
-  /** Limits of client sessions. */
+  /** Returns the limits on client sessions. */
   public SessionSettings sessions() {
     return sessions;
   }
 
-  /** When to take snapshots. */
+  /** Returns the snapshot settings. */
   public SnapshotSettings snapshot() {
     return snapshot;
   }
 
-  /** How to look after the log. */
+  /** Returns the log maintenance settings. */
   public DiskSettings disk() {
     return disk;
   }
 
-  /** What is admitted. */
+  /** Returns the admission limits. */
   public LimitSettings limits() {
     return limits;
   }
 
-  /** Backups that the group takes by itself; empty: none. */
+  /** Returns the settings for scheduled backups, or empty if they are disabled. */
   public Optional<BackupSettings> backup() {
     return backup.map(BackupSchedule::settings);
   }
@@ -198,32 +198,35 @@ public final class QuorateConfig {
     return stateMachine;
   }
 
-  /** What {@code quorate serve} does besides. */
+  /** Returns the settings used only by {@code quorate serve}. */
   public ServeSettings serve() {
     return serve;
   }
 
-  /** Files for TLS; empty: plain connections. */
+  /** Returns the TLS settings, or empty for plaintext connections. */
   public Optional<TlsSettings> tls() {
     return group.tls();
   }
 
-  /** Hash of the settings on which all members must agree; part of the handshake of peers. */
+  /** Returns the hash of the settings that all members must share, which peers check on connect. */
   public String agreement() {
     return group.agreement();
   }
 
-  /** The same without the names of the members, which may differ once members have changed. */
+  /**
+   * Like {@link #agreement()}, but excludes the member names, which may differ after a membership
+   * change.
+   */
   public String settingsAgreement() {
     return settings;
   }
 
-  /** All settings in force, defaults included, as a configuration that can be read again. */
+  /** Returns all effective settings, including defaults, as HOCON that can be loaded again. */
   public String effective() {
     return effective;
   }
 
-  /** Modules of the chosen backend, transport and storage engine. */
+  /** Returns the modules of the selected backend, transport and storage engine. */
   List<Module> plugins() {
     return plugins;
   }

@@ -64,7 +64,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica in this process, from its configuration to its orderly end.
+ * A replica that runs in this process.
  *
  * <pre>{@code
  * QuorateConfig config = QuorateConfig.load(Path.of("quorate.conf"), NodeId.of("n1"));
@@ -74,7 +74,7 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Safe for several threads.
+ * <p>This class is thread-safe.
  */
 public final class QuorateNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateNode.class);
@@ -82,10 +82,10 @@ public final class QuorateNode implements AutoCloseable {
   /** How long {@link #close()} waits for another replica to take over. */
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
 
-  /** How long it waits for a majority to confirm the last results. */
+  /** How long shutdown waits for a majority to confirm the last results. */
   private static final Duration SAVE_RESULTS_MAX = Duration.ofSeconds(1);
 
-  /** How long it waits for a store to take it off the list of those who run. */
+  /** How long shutdown waits to deregister this replica from the object store. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
 
   private final QuorateConfig config;
@@ -126,38 +126,35 @@ public final class QuorateNode implements AutoCloseable {
     this.application = application;
   }
 
-  /** A replica that also has effects done, see {@link NodeBuilder}. */
+  /** Returns a builder for a replica with effect handlers, role listeners or leader tasks. */
   public static NodeBuilder builder(QuorateConfig config, StateMachine stateMachine) {
     return new NodeBuilder(config, stateMachine);
   }
 
   /**
-   * Wires and starts a replica. On return it takes part in its group; a leader need not be known
-   * yet.
+   * Creates and starts a replica. This method does not wait for a leader to be elected.
    *
-   * @throws IllegalArgumentException the state machine has commands, results or queries of a type
-   *     for which there is no codec
-   * @throws StartException the port, the folder, the files or the object store cannot be used; says
-   *     why
-   * @throws ConfigurationException a plugin lacks something that another one should provide
+   * @throws IllegalArgumentException if the command, result or query type has no codec
+   * @throws StartException if the port, data directory, files or object store cannot be used
+   * @throws ConfigurationException if a plugin's dependency is missing
    */
   public static QuorateNode start(QuorateConfig config, StateMachine stateMachine) {
     return start(config, stateMachine, UnaryOperator.identity());
   }
 
   /**
-   * As {@link #start(QuorateConfig, StateMachine)}, with something between the replica and its
-   * storage: for tests and benchmarks of disks that are slow or hang. What is put there answers for
-   * the promises of {@link StorageEngine}.
+   * Like {@link #start(QuorateConfig, StateMachine)}, but wraps the storage engine, for example to
+   * simulate slow or hung disks in tests and benchmarks. The wrapper must fulfill the {@link
+   * StorageEngine} contract.
    *
-   * @param disk gets the engine of the configuration, once, and returns what the replica uses
+   * @param disk called once with the configured engine; returns the engine to use
    */
   public static QuorateNode start(
       QuorateConfig config, StateMachine stateMachine, UnaryOperator<StorageEngine> disk) {
     return start(config, stateMachine, disk, UnaryOperator.identity());
   }
 
-  /** The same, with something between the replica and its {@link Network} too. */
+  /** Starts a replica with wrappers around both its storage engine and its {@link Network}. */
   public static QuorateNode start(
       QuorateConfig config,
       StateMachine stateMachine,
@@ -167,11 +164,10 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * Starts a replica that {@link QuorateModule} provided; once.
+   * Starts a replica provided by {@link QuorateModule}. Call this method only once.
    *
-   * @throws StartException the port, the folder, the files or the object store cannot be used; says
-   *     why
-   * @throws ConfigurationException the backend needs an object store that no plugin provides
+   * @throws StartException if the port, data directory, files or object store cannot be used
+   * @throws ConfigurationException if the backend needs an object store that no plugin provides
    */
   public synchronized void start() {
     if (running != null) {
@@ -274,7 +270,7 @@ public final class QuorateNode implements AutoCloseable {
         new SecureRandom());
   }
 
-  /** What the folder remembers of the group; a log that is elsewhere needs no such memory. */
+  /** Loads the membership from the data directory. Object store backends keep none there. */
   private Membership membership(StorageEngine.Opened opened) {
     long startId = new SecureRandom().nextLong();
     if (backend.needs().objects()) {
@@ -298,7 +294,10 @@ public final class QuorateNode implements AutoCloseable {
     return members;
   }
 
-  /** Where the members are: what the group says counts, but a replica listens where it is told. */
+  /**
+   * Resolves the member addresses. The stored membership takes precedence over the configuration,
+   * except for this replica's own listen address.
+   */
   private SortedMap<NodeId, Endpoint> addresses(Membership members) {
     SortedMap<NodeId, Endpoint> known = new TreeMap<>(config.members());
     if (!members.isNew() && members.isMember() && !members.configuration().members().isEmpty()) {
@@ -323,7 +322,9 @@ public final class QuorateNode implements AutoCloseable {
     return Collections.unmodifiableSortedMap(known);
   }
 
-  /** A list that differs does no harm, but whoever wrote it may expect something of it. */
+  /**
+   * Warns if the configured members differ from the actual ones: harmless, but maybe unintended.
+   */
   private void compareMembers(Membership members) {
     List<NodeId> group = members.configuration().members().stream().map(Member::node).toList();
     List<NodeId> configured = List.copyOf(config.members().keySet());
@@ -335,9 +336,9 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  /** Who is in the seats until the log says otherwise. */
+  /** Returns the initial voters, which apply until the log changes them. */
   private List<NodeId> founders(Membership members) {
-    // Some storages remember no members, and neither do replicas with their log elsewhere.
+    // Object store backends and some storage engines do not store the members.
     boolean remembers = !members.configuration().members().isEmpty();
     return backend.needs().objects() || (!remembers && !config.joins())
         ? List.copyOf(config.members().keySet())
@@ -397,7 +398,7 @@ public final class QuorateNode implements AutoCloseable {
         config.disk().scrubEvery());
   }
 
-  /** What this replica is to its group. */
+  /** Returns this replica's membership state. */
   public Belonging belonging() {
     Membership known = membership;
     if (known == null || known.isMember()) {
@@ -406,17 +407,17 @@ public final class QuorateNode implements AutoCloseable {
     return known.isRemoved() ? Belonging.REMOVED : Belonging.WAITS;
   }
 
-  /** What a replica may be to its group. */
+  /** The membership state of a replica. */
   public enum Belonging {
-    /** It belongs to it. */
+    /** The replica is a member of the group. */
     MEMBER,
-    /** It is to join, and waits until the group takes it in. */
+    /** The replica is waiting to be added to the group. */
     WAITS,
-    /** It was removed; it takes no part any more, and its process may end. */
+    /** The replica was removed from the group and can be shut down. */
     REMOVED
   }
 
-  /** Where this replica listens. */
+  /** Returns this replica's listen address. */
   public Endpoint address() {
     Endpoint known = address;
     if (known == null) {
@@ -425,14 +426,14 @@ public final class QuorateNode implements AutoCloseable {
     return known;
   }
 
-  /** What this replica was started with. */
+  /** Returns this replica's configuration. */
   public QuorateConfig config() {
     return config;
   }
 
   /**
-   * The replicated state machine; calls go to whichever replica leads. All callers share it, so it
-   * ends with this node: {@link ReplicatedLog#close} does nothing.
+   * Returns the replicated log, which routes calls to the current leader. It is shared by all
+   * callers and closed with this node, so {@link ReplicatedLog#close} does nothing.
    */
   public ReplicatedLog log() {
     return LentLog.of(runningLog());
@@ -444,8 +445,8 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * As {@link #log()}, for one user, with its own timeouts and callbacks. It is closed by itself or
-   * with this node.
+   * Creates a client like {@link #log()}, but with its own timeouts and callbacks. The caller may
+   * close it; otherwise it is closed with this node.
    */
   public ReplicatedLog newClient(ClientSettings settings) {
     return newClient(settings.options());
@@ -466,37 +467,41 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * A recent picture of this replica; never blocks. The {@link io.quorate.api.ReplicaSummary} in it
-   * is what programs need, the rest is for tools.
+   * Returns the recent status of this replica without blocking. Applications should use only the
+   * {@link io.quorate.api.ReplicaSummary} methods of the result; the rest is for tools.
    */
   public ReplicaReport status() {
     return running().replica().door().report();
   }
 
-  /** What this replica counts and how long it takes; the counts go on while it runs. */
+  /** Returns a live view of this replica's counters and latencies. */
   public ConsensusMetrics metrics() {
     return running().metrics();
   }
 
   /**
-   * Asks this replica to hand leadership over; completes when it has, fails with a {@link
-   * io.quorate.api.error.ConsensusException} when it does not lead or cannot.
+   * Transfers leadership from this replica to another.
    *
-   * @param target empty: to the replica that is furthest
+   * @param target the new leader, or empty for the most up-to-date replica
+   * @return a future that completes after the transfer, or fails with a {@link
+   *     io.quorate.api.error.ConsensusException} if this replica is not the leader or cannot
+   *     transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(Optional<NodeId> target) {
     return running().admin().call(new AdminCommand.TransferLeadership(target.orElse(null)));
   }
 
-  /** Asks this replica for a snapshot now; completes when it is durable. */
+  /** Triggers a snapshot on this replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot() {
     return running().admin().call(new AdminCommand.TakeSnapshot());
   }
 
   /**
-   * Ends in order: hands leadership over if this replica leads, lets go of its clients, stops, and
-   * closes its files. Blocks for a few seconds, or up to {@code state-machine.apply-timeout} longer
-   * if the state machine does not return. A second call has no effect.
+   * Shuts this replica down gracefully. It transfers leadership if it is the leader, disconnects
+   * its clients, stops, and closes its files.
+   *
+   * <p>Blocks for up to a few seconds, plus up to {@code state-machine.apply-timeout} if the state
+   * machine hangs. Further calls have no effect.
    */
   @Override
   public synchronized void close() {
@@ -512,8 +517,8 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * Stops at once, as a crash would: the others are told nothing and have to find out. For tests
-   * and benchmarks of exactly that; {@link #close()} is the end that users want.
+   * Stops immediately without notifying the other replicas, to simulate a crash in tests and
+   * benchmarks. Applications should use {@link #close()}.
    */
   public synchronized void abort() {
     Running ending = running;
@@ -569,7 +574,7 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  /** Tells a group that keeps a list of those who run that this replica does not. */
+  /** Deregisters this replica, if the group lists its running replicas in an object store. */
   private void leave(Running ending) {
     if (!backend.needs().objects() || ending.replica().haltReason() != null) {
       return;

@@ -25,16 +25,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The files of replicas that do not run, and logs that groups keep elsewhere. */
+/** Inspects and recovers the files of stopped replicas, and inspects shared logs. */
 public final class QuorateStorage {
   private QuorateStorage() {}
 
   /**
-   * Describes and verifies the folder of one replica without changing anything in it. Blocks.
+   * Describes and verifies a replica's data directory without modifying it. Blocks.
    *
-   * @param out gets the description, a fact a line
-   * @return whether everything found is as it was written
-   * @throws StartException the folder does not exist or holds no replica
+   * @param out receives the description, one item per line
+   * @return true if no corruption was found
+   * @throws StartException if the directory does not exist or contains no replica
    */
   public static boolean inspect(Path directory, PrintWriter out) {
     return Plugins.instance(StorageEngine.class, ConfigReader.defaultStorage())
@@ -42,13 +42,13 @@ public final class QuorateStorage {
   }
 
   /**
-   * Describes and verifies the log of a group whose backend keeps it in one place for all replicas,
-   * without changing anything there. Blocks; replicas may run.
+   * Describes and verifies a shared log, such as one in an object store, without modifying it.
+   * Replicas may be running. Blocks.
    *
-   * @param config configuration of the group
-   * @throws ConfigurationException with everything that is wrong with the configuration, or if the
-   *     backend keeps its log in the replicas' folders
-   * @throws StartException the log cannot be reached
+   * @param config the group's configuration file
+   * @throws ConfigurationException if the configuration is invalid, or the backend keeps its log in
+   *     the replicas' data directories
+   * @throws StartException if the log is unreachable
    */
   public static SharedLog.Inspection inspectLog(Path config) {
     QuorateConfig read = new ConfigReader(ConfigSource.read(config, Map.of())).anyNode();
@@ -56,7 +56,7 @@ public final class QuorateStorage {
   }
 
   static Optional<SharedLog> sharedLog(QuorateConfig config) {
-    // Lazily: neither the transport nor the storage engine is wanted here.
+    // DEVELOPMENT creates singletons lazily: the transport and storage engine are not needed.
     return Guice.createInjector(
             Stage.DEVELOPMENT,
             new StrictModule(),
@@ -77,13 +77,13 @@ public final class QuorateStorage {
   }
 
   /**
-   * Makes the data directory of a replica whose disk is lost, so that it recovers when it starts
-   * (and does not take itself for a new one). Blocks.
+   * Creates the data directory for a replica that lost its disk, so that it starts in recovery
+   * instead of as a new replica. Blocks.
    *
-   * @return the directory
-   * @throws ConfigurationException the backend has no such recovery, or the group is too small;
-   *     says what to do instead
-   * @throws StartException the directory holds files of a replica, or cannot be made
+   * @return the data directory
+   * @throws ConfigurationException if the backend does not support this recovery or the group is
+   *     too small; the message suggests an alternative
+   * @throws StartException if the directory already contains replica files or cannot be created
    */
   public static Path recover(QuorateConfig config) {
     Plugins plugins = Plugins.of(config);

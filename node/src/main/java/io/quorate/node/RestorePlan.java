@@ -43,11 +43,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a backup becomes a new group, see {@link Backups#planRestore}.
+ * A plan for restoring a backup as a new group. See {@link Backups#planRestore}.
  *
- * <p>The log of the new group continues after the backup's last entry. Indexes and epochs continue
- * above a floor that follows from the time of the restore, so that no number of the old group is
- * used again, nor one of a group that was recovered earlier.
+ * <p>The new group's log continues after the backup's last entry. Indexes and epochs continue above
+ * a floor derived from the time of the restore, so they never repeat those of the old group or of
+ * an earlier recovery.
  */
 public final class RestorePlan {
   private final BackupPlugin.Place place;
@@ -135,8 +135,8 @@ public final class RestorePlan {
   }
 
   /**
-   * Refuses while members of the group run: whoever is prepared here knows of none but its like,
-   * and would keep them from going on.
+   * Fails if any member is running. Restored replicas accept only each other, and would disrupt the
+   * running group.
    */
   private void requireNobodyThere() {
     NodeId running = Neighbours.running(group);
@@ -162,11 +162,11 @@ public final class RestorePlan {
       }
       return false;
     } catch (IOException e) {
-      return false; // a name that this machine does not know is not its own
+      return false; // a host name that does not resolve is not local
     }
   }
 
-  /** Refuses to put the backup where a group is already. */
+  /** Fails if the destination already contains a group. */
   private void requireRoom() {
     SharedLog shared = log;
     if (shared != null) {
@@ -193,37 +193,37 @@ public final class RestorePlan {
     });
   }
 
-  /** The backup. */
+  /** Returns the manifest of the backup. */
   public BackupManifest manifest() {
     return manifest;
   }
 
-  /** Name of the new group. */
+  /** Returns the id of the new group. */
   public GroupId group() {
     return group.group();
   }
 
-  /** Protocol of the new group. */
+  /** Returns the backend of the new group. */
   public String backend() {
     return backend.name();
   }
 
-  /** Number of this restore: all members of a group must be prepared under the same. */
+  /** Returns the restore number, which must be the same for all members of the new group. */
   public long restore() {
     return start.restore();
   }
 
-  /** The new group's epochs are above this. */
+  /** Returns the exclusive lower bound of the new group's epochs. */
   public long epoch() {
     return start.floor();
   }
 
-  /** The new group's commands have indices above this. */
+  /** Returns the exclusive lower bound of the new group's command indexes. */
   public long index() {
     return start.floor();
   }
 
-  /** Members that are prepared here, each with its folder; none if the log is shared. */
+  /** Returns the data directory of each member restored here; empty if the log is shared. */
   public Map<NodeId, String> folders() {
     SortedMap<NodeId, String> folders = new TreeMap<>();
     if (log == null) {
@@ -232,16 +232,16 @@ public final class RestorePlan {
     return folders;
   }
 
-  /** Members that must be prepared, too, where they are; none if the log is shared. */
+  /** Returns the members that must be restored on other machines; empty if the log is shared. */
   public List<NodeId> elsewhere() {
     return log == null ? List.copyOf(elsewhere) : List.of();
   }
 
   /**
-   * Makes the group, or this machine's members of it; all of them or none. Blocks.
+   * Restores the shared log, or this machine's members: either all of them or none. Blocks.
    *
-   * @throws DamagedBackup the backup is not as it was written
-   * @throws StartException something is in the way; says what
+   * @throws DamagedBackup if the backup is corrupt
+   * @throws StartException if the destination is occupied or cannot be used
    */
   public void carryOut(BackupProgress progress) throws IOException {
     try (BackupStore store = place.open()) {
@@ -270,7 +270,7 @@ public final class RestorePlan {
               from, in, manifest.sizeBytes(), manifest.sha256(), BackupProgress.NONE);
       try {
         return new SnapshotInput(content).header();
-      } catch (SnapshotMismatch e) { // of a later release, unless it is damaged
+      } catch (SnapshotMismatch e) { // either corrupt or written by a later release
         content.prove();
         throw e;
       }
@@ -296,8 +296,8 @@ public final class RestorePlan {
   }
 
   /**
-   * Prepares one replica and, before that one is complete, all further ones: so either all folders
-   * become replicas, or none does.
+   * Restores the replicas recursively. No directory is finalized until all have been written, so a
+   * failed write leaves no usable replica.
    */
   private void prepare(
       List<QuorateConfig> replicas,

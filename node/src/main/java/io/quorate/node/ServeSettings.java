@@ -6,15 +6,15 @@ import io.quorate.node.config.Endpoint;
 import java.util.Optional;
 
 /**
- * What {@code quorate serve} does around its replica. Programs of your own do as they like.
+ * Settings of {@code quorate serve}. Embedded replicas ignore them.
  *
- * @param http where it answers monitoring systems over HTTP; empty: nowhere
- * @param logLevel how much it logs
- * @param logFormat how it writes a line of its log
+ * @param http the address of the HTTP monitoring endpoint, or empty to disable it
+ * @param logLevel the logging level
+ * @param logFormat the format of log lines
  */
 public record ServeSettings(Optional<Endpoint> http, LogLevel logLevel, LogFormat logFormat) {
 
-  /** From nothing to everything. */
+  /** Logging levels, from least to most verbose. */
   public enum LogLevel {
     OFF,
     ERROR,
@@ -24,7 +24,7 @@ public record ServeSettings(Optional<Endpoint> http, LogLevel logLevel, LogForma
     TRACE
   }
 
-  /** For people, or for programs that collect logs. */
+  /** Log formats: human-readable text, or JSON for log collectors. */
   public enum LogFormat {
     TEXT,
     JSON

@@ -6,14 +6,14 @@ import io.quorate.node.config.Require;
 import java.time.Duration;
 
 /**
- * Limits of client sessions, kept by whichever replica leads; may differ between replicas.
+ * Limits on client sessions. They may differ between replicas; the leader's values apply.
  *
- * @param max how many sessions the group holds at a time
- * @param expireAfter the silence that a session survives whose client did not choose; decided by
- *     the leader when the session opens, and not changed afterwards
+ * @param max the maximum number of open sessions in the group
+ * @param expireAfter the default idle time after which a session expires, fixed by the leader when
+ *     the session opens
  */
 public record SessionSettings(int max, Duration expireAfter) {
-  /** Bounds that keep the session table and its snapshot of sane size. */
+  /** Checks the bounds, which limit the size of the session table and its snapshot. */
   public SessionSettings {
     Require.between(max, 1, 10_000_000, "quorate.sessions.max");
     Require.between(

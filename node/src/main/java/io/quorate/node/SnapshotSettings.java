@@ -6,16 +6,16 @@ import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Require;
 
 /**
- * When a replica takes snapshots.
+ * Settings for snapshot frequency and retention.
  *
- * @param everyLogBytes bytes of log since the last snapshot that make the next one due
- * @param keep complete snapshots kept on disk
+ * @param everyLogBytes the log growth since the last snapshot that triggers the next one
+ * @param keep the number of complete snapshots to keep on disk
  */
 public record SnapshotSettings(DataSize everyLogBytes, int keep) {
-  /** Smallest log between two snapshots: below it a replica would do little else. */
+  /** The minimum of {@code everyLogBytes}, which prevents constant snapshotting. */
   public static final DataSize LOG_BYTES_MIN = DataSize.ofKibibytes(64);
 
-  /** Refuses settings that would keep a replica busy with snapshots, or leave it without any. */
+  /** Checks that {@code everyLogBytes} is 64 KiB to 1 TiB and {@code keep} is 1 to 100. */
   public SnapshotSettings {
     Require.between(
         everyLogBytes,

@@ -4,7 +4,7 @@ package io.quorate.node;
 
 import com.google.inject.AbstractModule;
 
-/** Guice without conveniences: what is wrong with the wiring is said before anything starts. */
+/** Disables Guice's implicit bindings, so that wiring errors are reported before startup. */
 final class StrictModule extends AbstractModule {
   @Override
   protected void configure() {

@@ -14,23 +14,23 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a backup says of itself: text, a fact a line, with a checksum in the last one and an empty
- * line behind it. The content that follows is a snapshot, see {@link
+ * The metadata of a backup. It is stored as text with one field per line, then a checksum line and
+ * an empty line. The content that follows is a snapshot; see {@link
  * io.quorate.core.snapshot.SnapshotOutput}.
  *
- * @param release of the program that took it
- * @param group whose state it is
- * @param backend protocol of that group
- * @param taken when, by the clock of whoever took it
- * @param slot last entry of the log that is included
- * @param epoch latest one that the group was known to have had
- * @param index of the last command that is included
- * @param timeNanos consensus time behind that command
- * @param stateMachine name of the state machine that wrote the state
- * @param version of that state machine
- * @param sizeBytes length of the content
- * @param sha256 of the content
- * @param groupId the id of that group; unknown in backups of earlier releases
+ * @param release the Quorate release that took the backup
+ * @param group the name of the source group
+ * @param backend the backend of the source group
+ * @param taken the time of the backup, by the clock of the machine that took it
+ * @param slot the last log entry included
+ * @param epoch the highest known epoch of the group
+ * @param index the last command included
+ * @param timeNanos the consensus time after that command
+ * @param stateMachine the name of the state machine that wrote the snapshot
+ * @param version the state machine version recorded in the snapshot
+ * @param sizeBytes the length of the content
+ * @param sha256 the hash of the content
+ * @param groupId the id of the source group; unknown in backups from earlier releases
  */
 public record BackupManifest(
     String release,
@@ -46,7 +46,7 @@ public record BackupManifest(
     long sizeBytes,
     byte[] sha256,
     GroupIdentity groupId) {
-  /** No manifest is longer. */
+  /** The maximum size of an encoded manifest. */
   public static final int BYTES_MAX = 64 << 10;
 
   private static final int FORMAT = 1;
@@ -83,7 +83,7 @@ public record BackupManifest(
         GroupIdentity.UNKNOWN);
   }
 
-  /** As it stands before the content. */
+  /** Encodes this manifest in its stored form. */
   public byte[] encode() {
     StringBuilder text = new StringBuilder();
     facts()
@@ -94,7 +94,7 @@ public record BackupManifest(
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Its lines, in order. */
+  /** Returns the fields in their stored order. */
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put(FIRST, Integer.toString(FORMAT));
@@ -117,10 +117,10 @@ public record BackupManifest(
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes a manifest written by {@link #encode}.
    *
-   * @param backup whose it is, for people
-   * @throws DamagedBackup it is something else, or of a format that this release does not read
+   * @param backup the name of the backup, for error messages
+   * @throws DamagedBackup if the manifest is corrupt or has an unsupported format
    */
   public static BackupManifest decode(String backup, byte[] bytes) throws DamagedBackup {
     String text = new String(bytes, StandardCharsets.UTF_8);

@@ -2,15 +2,15 @@
 
 package io.quorate.node.backup;
 
-/** Told again and again how far a backup came; must not block. */
+/** Receives progress updates for a backup operation. Implementations must not block. */
 @FunctionalInterface
 public interface BackupProgress {
-  /** Nobody who wants to know. */
+  /** A listener that ignores all updates. */
   BackupProgress NONE = (doneBytes, totalBytes) -> {};
 
-  /** So many bytes of its content are done. */
+  /** Reports the number of content bytes processed so far. */
   void at(long doneBytes, long totalBytes);
 
-  /** Something begins that may take long and has no bytes yet, such as a replica's snapshot. */
+  /** Reports the start of a potentially long step with no byte count, such as taking a snapshot. */
   default void begins(String what) {}
 }

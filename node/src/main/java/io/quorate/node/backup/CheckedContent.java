@@ -9,11 +9,11 @@ import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 
 /**
- * Bytes of which length and sum are known: their end is reached only if all of them are right. For
- * one thread; does not close the stream below.
+ * A stream that verifies the length and SHA-256 of its content before it reports end of stream. It
+ * is not thread-safe and does not close the underlying stream.
  *
- * <p>Every failure is an {@link UncheckedIOException}, so that whoever copies from here does not
- * take it for one of the place that it writes to.
+ * <p>All failures are thrown as {@link UncheckedIOException}, so that a caller that copies the
+ * stream can distinguish read failures from write failures.
  *
  * @hidden
  */
@@ -28,9 +28,9 @@ public final class CheckedContent extends InputStream {
   private boolean proved;
 
   /**
-   * Reads from a stream.
+   * Wraps a stream.
    *
-   * @param name of the backup, for people
+   * @param name the name of the backup, for error messages
    */
   public CheckedContent(
       String name, InputStream in, long sizeBytes, byte[] sha256, BackupProgress progress) {
@@ -69,14 +69,14 @@ public final class CheckedContent extends InputStream {
   }
 
   /**
-   * Reads what is left, for whoever cannot make sense of the content: it may be damaged.
+   * Reads and verifies the remaining content, to check whether corruption caused a parse error.
    *
-   * @throws UncheckedIOException with a {@link DamagedBackup}, if it is
+   * @throws UncheckedIOException wrapping a {@link DamagedBackup}, if the content is corrupt
    */
   public void prove() {
     byte[] unused = new byte[1 << 16];
     while (read(unused, 0, unused.length) >= 0) {
-      // Each part is added to the sum.
+      // Reading updates the digest.
     }
   }
 

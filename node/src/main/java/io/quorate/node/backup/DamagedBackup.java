@@ -4,14 +4,14 @@ package io.quorate.node.backup;
 
 import java.io.IOException;
 
-/** A backup that is not as it was written; the message names it, and what is wrong with it. */
+/** Thrown when a backup is corrupt. The message names the backup and the problem. */
 public final class DamagedBackup extends IOException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Says what is wrong.
+   * Creates an exception for the named backup.
    *
-   * @param what continues "it is damaged: "
+   * @param what the problem, which follows "is damaged: " in the message
    */
   public DamagedBackup(String backup, String what) {
     super(backup + " is damaged: " + what);

@@ -26,18 +26,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backups in a folder, each one file: its manifest, then its content. While it is written its name
- * is {@code .NAME.<random>.part}.
+ * Stores backups in a directory. Each is one file that contains the manifest and then the content.
+ * An incomplete backup is named {@code .NAME.<random>.part}.
  */
 public final class FileBackups implements BackupStore {
   private static final String PART = ".part";
 
-  /** One sync at the end of a large file would hold up those of a log on the same disk. */
+  /** The sync interval. One large sync at the end would stall log syncs on the same disk. */
   private static final long SYNC_BYTES = 8 << 20;
 
   private final Path folder;
 
-  /** Backups in this folder, which need not be there yet. */
+  /** Creates a store in the given directory, which need not exist yet. */
   public FileBackups(Path folder) {
     this.folder = folder;
   }
@@ -104,7 +104,9 @@ public final class FileBackups implements BackupStore {
     }
   }
 
-  /** A backup in a directory whose own entry is lost in a power failure would be lost, too. */
+  /**
+   * Creates directories and syncs their parents, so that a power failure cannot lose the backup.
+   */
   private static void createDurably(Path directory) throws IOException {
     Path parent = directory.getParent();
     if (parent != null && !Files.isDirectory(directory)) {
@@ -162,7 +164,7 @@ public final class FileBackups implements BackupStore {
     }
   }
 
-  /** Up to the first empty line; what has none is no manifest, and as good as any to say so. */
+  /** Reads up to the first empty line or the size limit. Decoding rejects an invalid manifest. */
   private static byte[] readManifest(InputStream in) throws IOException {
     ByteArrayOutputStream manifest = new ByteArrayOutputStream();
     int before = 0;
@@ -194,7 +196,7 @@ public final class FileBackups implements BackupStore {
   @Override
   public void close() {}
 
-  /** Streams and no channel: an interrupt would close that, and look like a failed disk. */
+  /** Uses a stream, because an interrupt would close a channel and look like a disk failure. */
   private final class FileDraft extends OutputStream implements Draft {
     private final Path file;
     private final Path part;
@@ -242,7 +244,7 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         sync(folder.toAbsolutePath());
-        deleteParts(String.valueOf(file.getFileName())); // nobody else can publish them any more
+        deleteParts(String.valueOf(file.getFileName())); // other drafts are now obsolete
       } catch (IOException e) {
         throw cannotWrite(file, e);
       }
@@ -254,7 +256,7 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.deleteIfExists(part);
       } catch (IOException e) {
-        return; // what is left has no name of a backup
+        return; // a leftover draft is never mistaken for a backup
       }
     }
   }

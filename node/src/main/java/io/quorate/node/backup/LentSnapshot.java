@@ -17,9 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The newest snapshot of a replica, as one stream; some pieces are on their way at a time. A piece
- * that does not come is asked for again for a while: connections are repaired by themselves. For
- * one thread.
+ * Streams the latest snapshot of a replica, prefetching several chunks. Failed requests are retried
+ * for a limited time, because connections recover automatically. Not thread-safe.
  *
  * @hidden
  */
@@ -28,7 +27,7 @@ public final class LentSnapshot extends InputStream {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** Well below the time for which the replica keeps what is not asked for. */
+  /** The retry limit, well below the time for which a replica retains an unread snapshot. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(40).toNanos();
 
   private record Piece(long offset, CompletableFuture<byte[]> answer) {}
@@ -62,11 +61,12 @@ public final class LentSnapshot extends InputStream {
   }
 
   /**
-   * Borrows the newest snapshot of a replica.
+   * Opens the latest snapshot of a replica.
    *
-   * @param replica its name, for people
-   * @param borrower a number that nobody else draws
-   * @throws IOException it cannot be reached, has none, or is of a release that lends none
+   * @param replica the replica's name, for error messages
+   * @param borrower a unique id for this reader
+   * @throws IOException if the replica is unreachable, has no snapshot, or runs a release that
+   *     cannot serve one
    */
   public static LentSnapshot newest(String replica, Gateway gateway, long borrower)
       throws IOException {
@@ -83,17 +83,17 @@ public final class LentSnapshot extends InputStream {
     }
   }
 
-  /** Length of the stream. */
+  /** Returns the length of the snapshot. */
   public long sizeBytes() {
     return loan.sizeBytes();
   }
 
-  /** Sum over the stream. */
+  /** Returns the hash of the whole snapshot. */
   public byte[] sha256() {
     return loan.sha256();
   }
 
-  /** What the snapshot says of itself; before anything is read. */
+  /** Returns the snapshot header. Must be called before reading from the stream. */
   public SnapshotHeader header() throws IOException {
     if (!fill()) {
       throw new IOException("the snapshot of " + replica + " is empty");
@@ -120,7 +120,7 @@ public final class LentSnapshot extends InputStream {
     return count;
   }
 
-  /** Makes sure that there are bytes at hand; false at the end. */
+  /** Refills the buffer if it is empty. Returns false at end of stream. */
   private boolean fill() throws IOException {
     if (at < piece.length) {
       return true;

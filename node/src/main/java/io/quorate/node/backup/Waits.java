@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits that an interrupt ends as IO: whoever interrupts a backup wants it to end.
+ * Blocking operations that convert an interrupt to an I/O exception, which aborts a backup.
  *
  * @hidden
  */
@@ -19,10 +19,10 @@ public final class Waits {
   private Waits() {}
 
   /**
-   * Waits for an answer.
+   * Waits for the result of a future.
    *
-   * @throws ExecutionException the answer is a failure
-   * @throws IOException none came in time
+   * @throws ExecutionException if the future failed
+   * @throws IOException on timeout or interrupt
    */
   public static <T> T on(CompletableFuture<T> answer, Duration most)
       throws IOException, ExecutionException {
@@ -35,15 +35,15 @@ public final class Waits {
     }
   }
 
-  /** What went wrong, without what a future put around it. */
+  /** Returns the cause, or the exception itself if it has none. */
   public static Throwable cause(ExecutionException e) {
     return e.getCause() == null ? e : e.getCause();
   }
 
-  /** Does nothing for a while. */
+  /** Sleeps for the given time. */
   public static void pause(Duration time) throws InterruptedIOException {
     try {
-      Thread.sleep(time); // none at all if it is negative
+      Thread.sleep(time); // returns immediately if negative
     } catch (InterruptedException e) {
       throw interrupted();
     }

@@ -1,12 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Backups as bytes: how a replica's snapshot is fetched, how a backup is described and proved,
- * and folders that hold some.
+ * API: Backup format, verification and file storage.
  *
- * <p>Starting points: {@link io.quorate.node.backup.BackupManifest}, then {@link
- * io.quorate.node.backup.LentSnapshot}, where they come from, and {@link
- * io.quorate.node.backup.CheckedContent}, through which all of them are read.
+ * <p>Starting point: {@link io.quorate.node.backup.BackupManifest}. Internally, {@link
+ * io.quorate.node.backup.LentSnapshot} fetches a replica's snapshot and {@link
+ * io.quorate.node.backup.CheckedContent} verifies all content as it is read.
  */
 @NullMarked
 package io.quorate.node.backup;

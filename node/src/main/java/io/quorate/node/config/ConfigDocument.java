@@ -25,11 +25,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One configuration while it is being read: gathers what was asked for, with which value, and
- * everything that is wrong. Not safe for several threads.
+ * A configuration being read. It records the keys that were requested, their values, and all
+ * problems found. This class is not thread-safe.
  */
 public final class ConfigDocument {
-  /** What a key was found to be. */
+  /** The effective value of a key that was read. */
   private record Read(String value, boolean clusterWide) {}
 
   private final Config config;
@@ -40,15 +40,16 @@ public final class ConfigDocument {
   private final SortedSet<String> skipped = new TreeSet<>();
   private final SortedSet<String> former = new TreeSet<>();
 
-  /** A document over resolved values. */
+  /** Creates a document from a resolved configuration. */
   public ConfigDocument(Config config) {
     this(config, () -> config);
   }
 
   /**
-   * A document over resolved values that may change.
+   * Creates a reloadable document from a resolved configuration.
    *
-   * @param source gives those of a later time; throws {@link ConfigurationException}
+   * @param source supplies the current configuration on reload, or throws {@link
+   *     ConfigurationException}
    */
   public ConfigDocument(Config config, Supplier<Config> source) {
     this.config = config;
@@ -56,9 +57,9 @@ public final class ConfigDocument {
   }
 
   /**
-   * Reads HOCON text, for the tests of plugins.
+   * Parses HOCON text. Intended for plugin tests.
    *
-   * @throws ConfigurationException the text is not HOCON
+   * @throws ConfigurationException if the text is not valid HOCON
    */
   public static ConfigDocument parse(String hocon) {
     try {
@@ -68,7 +69,7 @@ public final class ConfigDocument {
     }
   }
 
-  /** The section with this full path, such as {@code quorate.raft}; empty if it is not there. */
+  /** Returns the section at a full path, such as {@code quorate.raft}. A missing one is empty. */
   public ConfigSection section(String path) {
     return new ConfigSection(this, path, false);
   }
@@ -78,24 +79,24 @@ public final class ConfigDocument {
     problems.add(sentence);
   }
 
-  /** All problems so far, each in one sentence. */
+  /** Returns the problems recorded so far, one sentence each. */
   public List<String> problems() {
     return List.copyOf(problems);
   }
 
-  /** Adds something to {@link #agreement()} that is not a key of its own. */
+  /** Includes a derived value in {@link #agreement()}. */
   public void agree(String what, String value) {
     agreed.put(what, value);
   }
 
-  /** Leaves a section unread on purpose: its keys are not unknown. */
+  /** Excludes a section from the check for unknown keys. */
   public void skip(String path) {
     skipped.add(path);
   }
 
   /**
-   * Notes every key below {@code path} that nobody asked for, with the nearest key that somebody
-   * did ask for. Call it after everything was read.
+   * Records a problem for each unread key under {@code path}, suggesting the most similar known
+   * key. Call this after all settings have been read.
    */
   public void refuseUnknownKeys(String path) {
     if (!config.hasPath(path) || !(config.getValue(path) instanceof ConfigObject)) {
@@ -118,8 +119,8 @@ public final class ConfigDocument {
   }
 
   /**
-   * Every key that was read below {@code path}, with its value in force, as HOCON; those without a
-   * value in a comment.
+   * Returns the effective values of all keys read under {@code path}, as HOCON. Unset keys are
+   * listed in a comment.
    */
   public String effective(String path) {
     StringBuilder out = new StringBuilder(path).append(" {\n");
@@ -141,12 +142,12 @@ public final class ConfigDocument {
     return out.append("}\n").toString();
   }
 
-  /** Hash over the settings that all members must share: equal values, equal hash. */
+  /** Returns a hash of the settings that must be equal on all members. */
   public String agreement() {
     return agreementBut("");
   }
 
-  /** The same without one of them, as given to {@link #agree}. */
+  /** Like {@link #agreement()}, but excludes one value added with {@link #agree}. */
   public String agreementBut(String what) {
     SortedMap<String, String> all = new TreeMap<>(agreed);
     all.remove(what);
@@ -162,7 +163,7 @@ public final class ConfigDocument {
     return HexFormat.of().formatHex(hash, 0, 8);
   }
 
-  /** Reads one section as it is by now; throws {@link ConfigurationException}. */
+  /** Reloads one section. Throws {@link ConfigurationException} if it is missing or invalid. */
   <T> T again(String path, Function<ConfigSection, T> reading) {
     ConfigDocument newest = new ConfigDocument(source.get(), source);
     if (newest.find(path) == null) {
@@ -181,7 +182,7 @@ public final class ConfigDocument {
     return config.hasPath(path) ? config.getValue(path) : null;
   }
 
-  /** Takes a path for known that a key had before. */
+  /** Accepts the former path of a key as known. */
   void know(String path) {
     former.add(path);
   }
@@ -190,7 +191,7 @@ public final class ConfigDocument {
     reads.put(path, new Read(value, clusterWide));
   }
 
-  /** Where a value stands, for people: {@code " (line 3 of quorate.conf)"}, or nothing. */
+  /** Formats a location as {@code " (line 3 of quorate.conf)"}, or as empty if it is unknown. */
   static String place(ConfigOrigin origin) {
     String file = origin.filename();
     if (file == null) {
@@ -200,7 +201,7 @@ public final class ConfigDocument {
     return " (line " + origin.lineNumber() + " of " + name + ")";
   }
 
-  /** System properties and the environment belong to the whole process, not only to us. */
+  /** Returns false for system properties and the environment, which may contain unrelated keys. */
   private static boolean isOurs(ConfigOrigin origin) {
     return !origin.description().contains("system properties")
         && !origin.description().contains("env var");
@@ -221,8 +222,8 @@ public final class ConfigDocument {
   }
 
   /**
-   * The candidate that goes on where the key ends ({@code data}: {@code data-dir}), or the one with
-   * the fewest edits, if it is near enough to be what was meant.
+   * Returns a candidate that extends the key ({@code data-dir} for {@code data}), or else the
+   * closest by edit distance. Returns null if none is close enough.
    */
   static @Nullable String nearest(String key, Iterable<String> candidates) {
     String best = null;

@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One section of a configuration, read key by key. A missing key gives the default. A wrong value
- * is noted in the document, with the key and the place in the file, and gives the default too, so
- * that one reading finds all errors. Not safe for several threads.
+ * Reads typed values from one section of a configuration. A missing key returns the default. An
+ * invalid value also returns the default, and is recorded in the document with its key and
+ * location, so that one pass finds all errors. This class is not thread-safe.
  *
  * <pre>{@code
  * DurationRange timeout = section.range("election-timeout", "150 ms .. 300 ms");
@@ -37,7 +37,7 @@ public final class ConfigSection {
   private final String path;
   private final boolean clusterWide;
 
-  /** Path of the section in which files of before have these keys; null if it is the same. */
+  /** The path of this section in earlier releases, or null if it has not changed. */
   private final @Nullable String former;
 
   ConfigSection(ConfigDocument document, String path, boolean clusterWide) {
@@ -53,30 +53,30 @@ public final class ConfigSection {
   }
 
   /**
-   * The same section, whose keys may also stand where they were in earlier releases.
+   * Returns a view that also accepts keys under the path used by earlier releases.
    *
-   * @param other full path of the section that had them
+   * @param other the former full path of this section
    */
   public ConfigSection formerly(String other) {
     return new ConfigSection(document, path, clusterWide, other.equals(path) ? null : other);
   }
 
-  /** Full name of a key of this section, as error messages have it. */
+  /** Returns the full path of a key, as shown in error messages. */
   public String name(String key) {
     return path + "." + key;
   }
 
-  /** The key that a name has which users made up, whatever letters are in it. */
+  /** Quotes a user-defined name, if necessary, so that it can be used as a key. */
   public static String keyOf(String name) {
     return ConfigUtil.joinPath(name);
   }
 
-  /** The same section; what is read through it must be equal on all members of the group. */
+  /** Returns a view for reading settings that must be equal on all members of the group. */
   public ConfigSection clusterWide() {
     return new ConfigSection(document, path, true, former);
   }
 
-  /** A section within this one. */
+  /** Returns a subsection. */
   public ConfigSection section(String key) {
     ConfigValue value = document.find(name(key));
     if (value != null && !(value instanceof ConfigObject)) {
@@ -86,10 +86,7 @@ public final class ConfigSection {
     return new ConfigSection(document, name(key), clusterWide);
   }
 
-  /**
-   * The section of this name next to this one, for settings that belong to no plugin alone; empty
-   * if the file has none.
-   */
+  /** Returns a sibling section if it exists, for settings that several plugins share. */
   public Optional<ConfigSection> beside(String key) {
     ConfigSection parent =
         new ConfigSection(document, path.substring(0, path.lastIndexOf('.')), clusterWide);
@@ -97,21 +94,23 @@ public final class ConfigSection {
   }
 
   /**
-   * Reads this section as it is whenever that is asked, for settings that need no restart.
+   * Returns a supplier that reloads this section on each call, for settings that can change without
+   * a restart.
    *
-   * @param reading makes of the section what is wanted
-   * @return throws {@link ConfigurationException} if the section is of no use by then
+   * @param reading extracts the settings from the section
+   * @return a supplier that throws {@link ConfigurationException} if the section is missing or
+   *     invalid
    */
   public <T> Supplier<T> again(Function<ConfigSection, T> reading) {
     return () -> document.again(path, reading);
   }
 
-  /** Whether the file says anything at this key. */
+  /** Returns true if the key is set. */
   public boolean has(String key) {
     return document.find(written(key)) != null;
   }
 
-  /** The full name by which the file has a key: that of before, if only that is there. */
+  /** Returns the key's full path, or its former path if only that is set. */
   private String written(String key) {
     if (former == null) {
       return name(key);
@@ -121,7 +120,7 @@ public final class ConfigSection {
     return document.find(name(key)) == null && document.find(old) != null ? old : name(key);
   }
 
-  /** Notes what is wrong with a key; {@code what} continues its name: {@code "must be odd"}. */
+  /** Records a problem. The message is the key followed by {@code what}, such as "must be odd". */
   public void problem(String key, String what) {
     String written = written(key);
     ConfigValue value = document.find(written);
@@ -129,12 +128,12 @@ public final class ConfigSection {
         written + (value == null ? "" : ConfigDocument.place(value.origin())) + " " + what);
   }
 
-  /** A text. */
+  /** Reads a string. */
   public String text(String key, String otherwise) {
     return read(key, otherwise, text -> text, text -> text);
   }
 
-  /** A text that may be one of these names, in whatever case; it then is written as they are. */
+  /** Reads a string. If it matches one of {@code names} ignoring case, returns that name. */
   public String name(String key, String otherwise, List<String> names) {
     return read(
         key,
@@ -144,7 +143,7 @@ public final class ConfigSection {
         text -> text);
   }
 
-  /** A text that must be there; empty after the problem was noted. */
+  /** Reads a required string. If it is missing, records a problem and returns an empty string. */
   public String text(String key) {
     if (!has(key)) {
       problem(key, "is missing");
@@ -154,18 +153,18 @@ public final class ConfigSection {
     return text(key, "");
   }
 
-  /** A text that need not be there. */
+  /** Reads an optional string. */
   public Optional<String> optionalText(String key) {
     document.read(name(key), "", clusterWide);
     return has(key) ? Optional.of(text(key, "")) : Optional.empty();
   }
 
-  /** A duration with its unit. */
+  /** Reads a duration, which must have a unit. */
   public Duration duration(String key, Duration otherwise) {
     return read(key, otherwise, Quantities::duration, Quantities::format);
   }
 
-  /** A duration with its unit, within bounds, both included. */
+  /** Reads a duration between {@code min} and {@code max}, inclusive. */
   public Duration duration(String key, Duration otherwise, Duration min, Duration max) {
     return read(
         key,
@@ -174,17 +173,17 @@ public final class ConfigSection {
         Quantities::format);
   }
 
-  /** A range of durations, such as {@code 150 ms .. 300 ms}. */
+  /** Reads a range of durations, such as {@code 150 ms .. 300 ms}. */
   public DurationRange range(String key, String otherwise) {
     return read(key, Quantities.range(otherwise), Quantities::range, DurationRange::toString);
   }
 
-  /** A size with its unit. */
+  /** Reads a size, which must have a unit. */
   public DataSize size(String key, DataSize otherwise) {
     return read(key, otherwise, Quantities::size, DataSize::toString);
   }
 
-  /** A size with its unit, within bounds, both included. */
+  /** Reads a size between {@code min} and {@code max}, inclusive. */
   public DataSize size(String key, DataSize otherwise, DataSize min, DataSize max) {
     return read(
         key,
@@ -193,17 +192,17 @@ public final class ConfigSection {
         DataSize::toString);
   }
 
-  /** A whole number within bounds, both included. */
+  /** Reads an integer between {@code min} and {@code max}, inclusive. */
   public int number(String key, int otherwise, int min, int max) {
     return read(key, otherwise, text -> number(text, min, max), String::valueOf);
   }
 
-  /** {@code true} or {@code false}. */
+  /** Reads a boolean. */
   public boolean flag(String key, boolean otherwise) {
     return read(key, otherwise, ConfigSection::flag, String::valueOf);
   }
 
-  /** One of the constants of an enum, written in lower case with dashes. */
+  /** Reads an enum constant, written in lower case with dashes. */
   public <E extends Enum<E>> E choice(String key, E otherwise) {
     List<String> names = new ArrayList<>();
     for (E constant : otherwise.getDeclaringClass().getEnumConstants()) {
@@ -221,7 +220,10 @@ public final class ConfigSection {
     return read(key, otherwise, parser, ConfigSection::dashed);
   }
 
-  /** A file that must be named and readable; an empty path after the problem was noted. */
+  /**
+   * Reads the path of a required file. Records a problem if the key is missing or the file is
+   * unreadable. A missing key returns an empty path.
+   */
   public Path file(String key) {
     String text = text(key);
     Path file = path(key, text);
@@ -231,12 +233,12 @@ public final class ConfigSection {
     return file;
   }
 
-  /** The path that the text of a key names; an empty one after the problem was noted. */
+  /** Converts a key's value to a path. If invalid, records a problem and returns an empty path. */
   public Path path(String key, String text) {
     try {
       return UserPath.of(text);
     } catch (InvalidPathException e) {
-      // Java knows no letter beyond ASCII where the environment names no language.
+      // Without a locale, the JVM accepts only ASCII file names.
       boolean letters = text.chars().anyMatch(letter -> letter > 127);
       problem(
           key,
@@ -250,7 +252,10 @@ public final class ConfigSection {
     }
   }
 
-  /** The path of a folder that is made if it is not there: its name must be one that was meant. */
+  /**
+   * Converts a key's value to the path of a directory that may be created later. Records a problem
+   * if the directory does not exist and its name looks like a syntax mistake.
+   */
   public Path newFolder(String key, String text) {
     Path folder = path(key, text);
     String slip = UserPath.slip(text);
@@ -260,7 +265,7 @@ public final class ConfigSection {
     return folder;
   }
 
-  /** Names in a list, or in one text with commas between them; none if the key is not there. */
+  /** Reads names from a list or a comma-separated string. A missing key returns an empty list. */
   public List<String> names(String key) {
     ConfigValue value = document.find(written(key));
     List<String> names = new ArrayList<>();
@@ -284,7 +289,7 @@ public final class ConfigSection {
     return names;
   }
 
-  /** All keys of this section with their texts: for sections whose keys users make up. */
+  /** Reads all entries as strings, for sections with user-defined keys. */
   public SortedMap<String, String> texts() {
     SortedMap<String, String> texts = new TreeMap<>();
     if (document.find(path) instanceof ConfigObject object) {

@@ -5,8 +5,8 @@ package io.quorate.node.config;
 import java.util.List;
 
 /**
- * The configuration cannot be used: everything that is wrong with it, found before anything was
- * started. Carries no stack trace: it describes a file, not a place in the code.
+ * Thrown when a configuration is invalid. It lists all problems found before startup. It has no
+ * stack trace, because the error is in the configuration rather than in the code.
  */
 public final class ConfigurationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,18 +14,18 @@ public final class ConfigurationException extends RuntimeException {
   @SuppressWarnings("serial") // never serialized
   private final List<String> problems;
 
-  /** Names one problem in one sentence. */
+  /** Creates an exception for one problem, described in one sentence. */
   public ConfigurationException(String problem) {
     this(List.of(problem));
   }
 
-  /** Names all problems, each in one sentence. */
+  /** Creates an exception for one or more problems, each described in one sentence. */
   public ConfigurationException(List<String> problems) {
     super(join(problems), null, false, false);
     this.problems = List.copyOf(problems);
   }
 
-  /** Each problem in one sentence; at least one. */
+  /** Returns the problems, one sentence each. The list is never empty. */
   public List<String> problems() {
     return problems;
   }

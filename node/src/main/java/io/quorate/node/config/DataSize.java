@@ -12,24 +12,28 @@ import java.util.List;
 public record DataSize(long bytes) implements Comparable<DataSize> {
   private static final List<String> BINARY_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
 
-  /** Refuses a negative size. */
+  /** Checks that the size is not negative. */
   public DataSize {
     if (bytes < 0) {
       throw new IllegalArgumentException("a size cannot be negative, was " + bytes + " bytes");
     }
   }
 
-  /** A size of so many mebibytes. */
+  /** Returns a size of the given number of mebibytes. */
   public static DataSize ofMebibytes(long mebibytes) {
     return new DataSize(Math.multiplyExact(mebibytes, 1L << 20));
   }
 
-  /** A size of so many kibibytes. */
+  /** Returns a size of the given number of kibibytes. */
   public static DataSize ofKibibytes(long kibibytes) {
     return new DataSize(Math.multiplyExact(kibibytes, 1L << 10));
   }
 
-  /** The number of bytes as an {@code int}; throws {@link ArithmeticException} above 2 GiB. */
+  /**
+   * Returns the number of bytes as an {@code int}.
+   *
+   * @throws ArithmeticException if the size is 2 GiB or more
+   */
   public int toIntBytes() {
     return Math.toIntExact(bytes);
   }
@@ -39,7 +43,7 @@ public record DataSize(long bytes) implements Comparable<DataSize> {
     return Long.compare(bytes, other.bytes);
   }
 
-  /** The largest unit that divides it, as the configuration would have it. */
+  /** Formats this size in configuration syntax, using the largest unit that divides it exactly. */
   @Override
   public String toString() {
     long value = bytes;

@@ -4,9 +4,9 @@ package io.quorate.node.config;
 
 import java.time.Duration;
 
-/** From a shortest to a longest duration, both included: {@code 150 ms .. 300 ms}. */
+/** An inclusive range of durations, such as {@code 150 ms .. 300 ms}. */
 public record DurationRange(Duration min, Duration max) {
-  /** Refuses a range that is empty or begins below zero. */
+  /** Checks that {@code min} is neither negative nor greater than {@code max}. */
   public DurationRange {
     if (min.isNegative() || min.compareTo(max) > 0) {
       throw new IllegalArgumentException("a range must go upwards, was " + min + " .. " + max);

@@ -3,13 +3,13 @@
 package io.quorate.node.config;
 
 /**
- * Where a replica listens.
+ * The network address of a replica.
  *
- * @param host name or address; IPv6 addresses without brackets
+ * @param host a host name or IP address; IPv6 addresses have no brackets
  * @param port 1 to 65535
  */
 public record Endpoint(String host, int port) implements Comparable<Endpoint> {
-  /** Refuses what no socket could use. */
+  /** Checks that the host is not blank and the port is in range. */
   public Endpoint {
     if (host.isBlank()) {
       throw new IllegalArgumentException("the host is missing");
@@ -20,9 +20,9 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
   }
 
   /**
-   * Reads {@code host:port} or {@code [ipv6]:port}.
+   * Parses {@code host:port} or {@code [ipv6]:port}.
    *
-   * @throws IllegalArgumentException in one sentence: what is wrong with the text
+   * @throws IllegalArgumentException if the text is not a valid address
    */
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');

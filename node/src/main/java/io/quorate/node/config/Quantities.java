@@ -10,17 +10,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Durations and sizes as people write them; a number without a unit is refused. */
+/** Parses and formats durations and sizes. A unit is always required. */
 public final class Quantities {
   private static final Pattern QUANTITY =
       Pattern.compile("([+-]?(?:[0-9]+(?:\\.[0-9]+)?|\\.[0-9]+))\\s*(\\S*)");
 
-  /** Spaces that do not break, which web pages and word processors put between number and unit. */
+  /** Non-breaking and thin spaces, common in text pasted from web pages and word processors. */
   private static final Pattern SPACES = Pattern.compile("[\\u00A0\\u2009\\u202F]");
 
   /**
-   * A unit and what one of it is, in nanoseconds or bytes; the first name is the one we print. No
-   * two names differ in their case only.
+   * A unit and its value in nanoseconds or bytes. The first name is used for output. Names are
+   * case-insensitive, so those of different units must differ in more than case.
    */
   private record Unit(long factor, List<String> names) {}
 
@@ -41,17 +41,17 @@ public final class Quantities {
 
   private Quantities() {}
 
-  /** Reads a duration; throws {@link IllegalArgumentException} with what is wrong with it. */
+  /** Parses a duration, or throws {@link IllegalArgumentException} if the text is invalid. */
   public static Duration duration(String text) {
     return Duration.ofNanos(quantity(text, TIME, "a duration with its unit, such as 150 ms"));
   }
 
-  /** Reads a size; throws {@link IllegalArgumentException} with what is wrong with it. */
+  /** Parses a size, or throws {@link IllegalArgumentException} if the text is invalid. */
   public static DataSize size(String text) {
     return new DataSize(quantity(text, SIZE, "a size with its unit, such as 64 MiB"));
   }
 
-  /** Reads {@code 150 ms .. 300 ms}; throws as {@link #duration}. */
+  /** Parses a range such as {@code 150 ms .. 300 ms}. Fails like {@link #duration}. */
   static DurationRange range(String text) {
     int dots = text.indexOf("..");
     if (dots < 0) {

@@ -4,25 +4,25 @@ package io.quorate.node.config;
 
 import java.time.Duration;
 
-/** Checks for the compact constructors of settings: the message names the key. */
+/** Precondition checks for settings records. Error messages include the setting's key. */
 public final class Require {
   private Require() {}
 
-  /** Throws {@link IllegalArgumentException} with the sentence unless {@code holds}. */
+  /** Throws {@link IllegalArgumentException} with the given message if {@code holds} is false. */
   public static void that(boolean holds, String sentence) {
     if (!holds) {
       throw new IllegalArgumentException(sentence);
     }
   }
 
-  /** Bounds of a number, both included. */
+  /** Checks that a number is between {@code min} and {@code max}, inclusive. */
   public static void between(long value, long min, long max, String key) {
     that(
         value >= min && value <= max,
         key + " must be between " + min + " and " + max + ", was " + value);
   }
 
-  /** Bounds of a duration, both included. */
+  /** Checks that a duration is between {@code min} and {@code max}, inclusive. */
   public static void between(Duration value, Duration min, Duration max, String key) {
     that(
         value.compareTo(min) >= 0 && value.compareTo(max) <= 0,
@@ -35,7 +35,7 @@ public final class Require {
             + Quantities.format(value));
   }
 
-  /** Bounds of a size, both included. */
+  /** Checks that a size is between {@code min} and {@code max}, inclusive. */
   public static void between(DataSize value, DataSize min, DataSize max, String key) {
     that(
         value.compareTo(min) >= 0 && value.compareTo(max) <= 0,

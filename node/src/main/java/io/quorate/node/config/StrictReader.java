@@ -12,7 +12,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 
-/** Decodes text and refuses, naming the line, what the encoding does not have. */
+/** A reader that rejects bytes that are invalid in its encoding, and reports their line number. */
 final class StrictReader extends Reader {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int EXCERPT = 12;
@@ -30,10 +30,10 @@ final class StrictReader extends Reader {
   private boolean afterReturn;
 
   /**
-   * Goes on after the first bytes.
+   * Creates a reader for a stream whose first bytes were already consumed.
    *
-   * @param start the first bytes of the source, read from it
-   * @param skipped how many of them are no text
+   * @param start the consumed bytes
+   * @param skipped the length of the byte-order mark in {@code start}
    */
   StrictReader(
       InputStream source, byte[] start, int skipped, Charset charset, String name, String advice) {
@@ -64,7 +64,7 @@ final class StrictReader extends Reader {
     return count;
   }
 
-  /** Refuses only what stands behind all that was given out: its line is then known. */
+  /** Decodes more input. Returns valid text before reporting an error, so the line is accurate. */
   private void decode() throws IOException {
     chars.clear();
     CoderResult result = decoder.decode(bytes, chars, ended);
@@ -89,7 +89,7 @@ final class StrictReader extends Reader {
     bytes.flip();
   }
 
-  /** Counts lines and keeps the last letters. */
+  /** Counts lines and keeps the last few characters for error messages. */
   private void note() {
     for (int i = 0; i < chars.limit(); i++) {
       char letter = chars.get(i);

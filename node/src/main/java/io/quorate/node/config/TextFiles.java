@@ -13,18 +13,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files of text that people bring, as editors, shells and spreadsheets save them: in UTF-8, or in
- * UTF-16 or UTF-32 that says so or shows it. What is neither is refused, naming the line: a letter
- * that is not understood is never replaced by another one.
+ * Reads user-supplied text files, such as those saved by editors, shells and spreadsheets. Supports
+ * UTF-8, UTF-16 with or without a byte-order mark, and UTF-32 with one. Invalid input is rejected
+ * with its line number; characters are never silently replaced.
  */
 public final class TextFiles {
   private TextFiles() {}
 
   /**
-   * A whole file, which must be small; each line ends with {@code \n}.
+   * Reads a small file into a string and normalizes line endings to {@code \n}.
    *
-   * @throws ConfigurationException it is no text, or in an encoding that cannot be known
-   * @throws IOException it is not there or cannot be read
+   * @throws ConfigurationException if the file is not text or its encoding is not recognized
+   * @throws IOException if the file does not exist or cannot be read
    */
   public static String read(Path file) throws IOException {
     try (Reader reader =
@@ -36,13 +36,14 @@ public final class TextFiles {
   }
 
   /**
-   * Text of any length, with its line ends as they are. Reading throws {@link
-   * ConfigurationException} where it is no text.
+   * Opens a reader for text of any length, preserving line endings. The reader throws {@link
+   * ConfigurationException} on invalid input.
    *
-   * @param in is closed with the reader
-   * @param name how messages call it
-   * @param encoding of text that has no byte-order mark; null: UTF-8, or what its zeros show
-   * @param advice what to do about another encoding
+   * @param in the input, which is closed with the reader
+   * @param name the name of the input, for error messages
+   * @param encoding the encoding to use without a byte-order mark, or null to detect UTF-8 or
+   *     UTF-16
+   * @param advice the suggested fix to include in encoding errors
    */
   public static Reader open(InputStream in, String name, @Nullable Charset encoding, String advice)
       throws IOException {
@@ -78,7 +79,7 @@ public final class TextFiles {
     return true;
   }
 
-  /** What the first bytes tell: the encoding, and how many of them are no text. */
+  /** The detected encoding and the length of the byte-order mark. */
   private record Mark(Charset charset, int bytes) {
     static Mark of(byte[] start) {
       if (begins(start, 0xEF, 0xBB, 0xBF)) {
@@ -96,7 +97,7 @@ public final class TextFiles {
       if (begins(start, 0xFE, 0xFF)) {
         return new Mark(StandardCharsets.UTF_16BE, 2);
       }
-      // Text has no zeros: beside the first letter they are the other half of it.
+      // Text contains no NUL characters, so a zero byte here is half of a UTF-16 code unit.
       if (start.length >= 2 && start[0] != 0 && start[1] == 0) {
         return new Mark(StandardCharsets.UTF_16LE, 0);
       }

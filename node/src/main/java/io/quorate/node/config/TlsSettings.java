@@ -15,7 +15,7 @@ import java.nio.file.Path;
 public record TlsSettings(Path certificate, Path key, Path authority) {
   private static final Path NONE = Path.of("");
 
-  /** Of a client that checks whom it meets, and shows no certificate of its own. */
+  /** Returns settings for a client that verifies servers but has no certificate of its own. */
   public static TlsSettings ofClient(Path authority) {
     return new TlsSettings(NONE, NONE, authority);
   }

@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paths as people write them. What is there under exactly the name that was written is always
- * meant, so that a folder with an odd name goes on being found.
+ * Interprets user-supplied paths. An existing file with the literal name always takes precedence,
+ * so directories with unusual names keep working.
  */
 public final class UserPath {
   private static final String HOME = "~";
 
   private UserPath() {}
 
-  /** The path that a text names; {@code ~/} begins in the user's home folder. */
+  /** Converts text to a path, expanding a leading {@code ~/} to the user's home directory. */
   public static Path of(String text) {
     Path home = Path.of(System.getProperty("user.home", ""));
     if (!home.isAbsolute() || !(text.equals(HOME) || text.startsWith("~/"))) {
@@ -26,7 +26,7 @@ public final class UserPath {
         : home.resolve(text.substring(1).replaceFirst("^/+", ""));
   }
 
-  /** Why a text can hardly be the name that was meant; null if it can. */
+  /** Describes a likely syntax mistake in a path, or returns null if there is none. */
   static @Nullable String slip(String text) {
     if (text.matches("(?s)['‘’“”„«»].*['‘’“”«»]")) {
       return "has quotes that would be part of the name: write them as \", or none";

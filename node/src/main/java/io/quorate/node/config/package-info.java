@@ -1,9 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Settings as they stand in the file: reading, units, and errors that say which key and why.
+ * API: Configuration parsing, units and validation.
  *
- * <p>Starting point: {@link io.quorate.node.config.ConfigSection}, which a plugin is given.
+ * <p>Starting point: {@link io.quorate.node.config.ConfigSection}, from which a plugin reads its
+ * settings.
  */
 @NullMarked
 package io.quorate.node.config;

@@ -33,30 +33,31 @@ import org.jspecify.annotations.Nullable;
  *         .onRefused((charge, answer) -> declined(charge)))
  * }</pre>
  *
- * <p>The key is sent as the IETF's draft has it, in quotes; the fence, {@link Attempt#epoch}, as
- * {@value #FENCE}. The fence lets a receiver reject a replaced leader, but does not prevent
- * duplicates. Receivers that want the key elsewhere get it from {@link Attempt#key}.
+ * <p>The key is quoted, as the IETF draft specifies. If the receiver expects it elsewhere, get it
+ * from {@link Attempt#key}. The fencing token, {@link Attempt#epoch}, is sent in the {@value
+ * #FENCE} header. It lets a receiver reject a stale leader, but does not prevent duplicates.
  *
- * <table>
- * <caption>What answers mean</caption>
- * <tr><td>2xx, and those of {@link #doneOn}</td><td>done</td></tr>
- * <tr><td>400, 402, 410, 412, 422, or those of {@link #refusedOn}</td><td>refused: a dead letter,
- * or what {@link #onRefused} makes of it</td></tr>
- * <tr><td>any other, or none</td><td>unknown, so it is tried again: after {@code Retry-After} in
- * seconds if the time of the attempt allows it, else after the pause of the effect's options. After
- * the last attempt it is a dead letter</td></tr>
- * </table>
+ * <p>The response status determines the outcome:
  *
- * <p>A refusal must be the receiver's verdict on the idempotency key, because an earlier attempt
- * may have been executed. Statuses such as 401, 404 and redirects are not: proxies and
- * authentication send them without looking at the key.
+ * <ul>
+ *   <li>Done: 2xx and the statuses passed to {@link #doneOn}.
+ *   <li>Refused: 400, 402, 410, 412 and 422, or the statuses passed to {@link #refusedOn}. The
+ *       effect becomes a dead letter, unless {@link #onRefused} handles it.
+ *   <li>Unknown: any other status, or no response. The request is retried after {@code Retry-After}
+ *       seconds if that fits within the attempt's timeout, and otherwise after the configured
+ *       backoff. After the last attempt, the effect becomes a dead letter.
+ * </ul>
  *
- * <p>If the client follows a redirect that changes the method to GET, the answer is about another
- * resource. It is never a refusal, and counts as done only after a 303 (See Other) or a status of
- * {@link #doneOn}.
+ * <p>A refusal must be the receiver's final decision for the idempotency key, because an earlier
+ * attempt may have been executed. Statuses such as 401, 404 and redirects do not qualify: proxies
+ * and authentication layers send them without checking the key.
+ *
+ * <p>If the client follows a redirect that changes the method to GET, the response describes
+ * another resource. It is never a refusal, and counts as done only after a 303 (See Other) or a
+ * status passed to {@link #doneOn}.
  */
 public final class HttpEffects implements EffectHandler {
-  /** The header that carries the fence. */
+  /** The header that carries the fencing token. */
   public static final String FENCE = "Fencing-Token";
 
   private static final int SAID_BYTES_MAX = 160;
@@ -65,19 +66,19 @@ public final class HttpEffects implements EffectHandler {
   /** Statuses that describe the request itself, not the route to the receiver or its condition. */
   private static final Set<Integer> DEFAULT_REFUSALS = Set.of(400, 402, 410, 412, 422);
 
-  /** Makes the request of an effect; must make the same one for every attempt. */
+  /** Builds the HTTP request for an effect. The request must be the same for every attempt. */
   @FunctionalInterface
   public interface Requests {
-    /** Without the headers of the key and the fence. */
+    /** Returns the request. The caller adds the idempotency key and fencing token headers. */
     HttpRequest.Builder request(byte[] payload, Attempt attempt) throws Exception;
   }
 
-  /** Tells the state machine of an answer. */
+  /** Converts an HTTP response to a state machine command. */
   @FunctionalInterface
   public interface Answers {
     /**
-     * A command, or null if there is nothing to tell. An exception is a failure of the attempt, a
-     * {@link GivenUp} makes the effect a dead letter.
+     * Returns the command to apply, or null for none. An exception fails the attempt, and {@link
+     * GivenUp} turns the effect into a dead letter.
      */
     byte @Nullable [] command(byte[] payload, HttpResponse<byte[]> answer) throws Exception;
   }
@@ -112,7 +113,7 @@ public final class HttpEffects implements EffectHandler {
     }
   }
 
-  /** Sends these requests; the state machine is told nothing. */
+  /** Creates a handler that sends the given requests and reports nothing to the state machine. */
   public static HttpEffects by(HttpClient client, Requests requests) {
     return new HttpEffects(
         client,
@@ -125,12 +126,12 @@ public final class HttpEffects implements EffectHandler {
         DEFAULT_REFUSALS);
   }
 
-  /** The same, which tells the state machine of what was done. */
+  /** Returns a copy that reports successful responses to the state machine. */
   public HttpEffects onDone(Answers answers) {
     return new HttpEffects(client, requests, answers, refused, doneStatuses, refusedStatuses);
   }
 
-  /** The same, which tells the state machine of what was refused, instead of a dead letter. */
+  /** Returns a copy that reports refusals to the state machine instead of creating dead letters. */
   public HttpEffects onRefused(Answers answers) {
     return new HttpEffects(client, requests, done, answers, doneStatuses, refusedStatuses);
   }
@@ -197,7 +198,7 @@ public final class HttpEffects implements EffectHandler {
     }
   }
 
-  /** Handles the answer to a GET that a redirect made of the request. It may be a login page. */
+  /** Handles the response after a redirect changed the method to GET. It may be a login page. */
   private byte @Nullable [] afterRedirect(byte[] payload, HttpResponse<byte[]> answer)
       throws Exception {
     int redirect = statusThatChangedTheMethod(answer);
@@ -221,13 +222,13 @@ public final class HttpEffects implements EffectHandler {
     return earlier.map(HttpResponse::statusCode).orElse(0);
   }
 
-  /** 0 if it is not there, or a date. */
+  /** Returns the {@code Retry-After} delay, or 0 if the header is missing or is a date. */
   private static long retryAfterSeconds(HttpResponse<?> answer) {
     String value = answer.headers().firstValue("Retry-After").orElse("");
     return value.matches("[0-9]{1,9}") ? Long.parseLong(value) : 0;
   }
 
-  /** As a string of structured fields, RFC 9651. */
+  /** Formats the key as a structured field string (RFC 9651). */
   private static String quoted(String key) {
     return '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }

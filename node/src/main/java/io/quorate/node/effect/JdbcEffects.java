@@ -28,34 +28,37 @@ import org.jspecify.annotations.Nullable;
  *     }))
  * }</pre>
  *
- * <p>The table is yours to make, with {@code bytea} in PostgreSQL:
+ * <p>You must create the table yourself. In PostgreSQL, use {@code bytea} for the last column:
  *
  * <pre>{@code
  * create table effects (
  *   name varchar(200) not null primary key, epoch bigint not null, answer varbinary(10000))
  * }</pre>
  *
- * <p>It has a row for each effect, named by {@link Attempt#key}, with the command that the
- * statements returned, so that a repeated attempt does nothing and returns the same; and one row
- * for each group, {@code GROUP/fence}, with the highest epoch that committed anything. A leader of
- * a lower one is refused. Rows of effects may be deleted once nobody will attempt these any more.
+ * <p>The table has one row per effect, keyed by {@link Attempt#key}. The row stores the command
+ * that the statements returned, so a duplicate attempt returns that command without running them.
+ * You can delete the row once the effect can no longer be attempted.
  *
- * <p>Isolation: {@code READ COMMITTED} or above, which is what databases have by default. The row
- * is inserted first, so that a second attempt waits for the first one; the fence is read last, by a
- * lock that is held during the commit only. Higher levels let more attempts fail, which are
- * repeated.
+ * <p>Each group also has a {@code GROUP/fence} row with the highest epoch that has committed.
+ * Leaders with a lower epoch are rejected.
+ *
+ * <p>Transactions run at {@code READ COMMITTED} or higher, which is the usual default. The effect's
+ * row is inserted first, so a concurrent attempt waits for this one. The fence row is locked last,
+ * so its lock is held only during the commit. Higher isolation levels cause more attempts to fail
+ * and be retried.
  */
 public final class JdbcEffects implements EffectHandler {
   private static final Pattern TABLE =
       Pattern.compile("[A-Za-z_][A-Za-z0-9_]*(\\.[A-Za-z_][A-Za-z0-9_]*)*");
 
-  /** Does an effect. */
+  /** The database statements that execute an effect. */
   @FunctionalInterface
   public interface Statements {
     /**
-     * Executes them, and leaves commit and rollback to the caller. An exception undoes them all.
+     * Executes the statements. Must not commit or roll back; an exception rolls back the
+     * transaction.
      *
-     * @return a command for the state machine; null: there is nothing to tell
+     * @return a command for the state machine, or null for none
      */
     byte @Nullable [] execute(Connection connection, byte[] payload, Attempt attempt)
         throws Exception;
@@ -75,7 +78,7 @@ public final class JdbcEffects implements EffectHandler {
     }
   }
 
-  /** Executes these statements, and notes it in that table. */
+  /** Creates a handler that runs the statements and records each effect in the given table. */
   public static JdbcEffects in(DataSource source, String table, Statements statements) {
     return new JdbcEffects(source, table, statements);
   }
@@ -88,7 +91,7 @@ public final class JdbcEffects implements EffectHandler {
     }
   }
 
-  /** Ends with a rollback of what is not committed, and leaves the connection as it was. */
+  /** On close, rolls back uncommitted work and restores the connection's settings. */
   private record Transaction(Connection connection, boolean autoCommit, int isolation)
       implements AutoCloseable {
     static Transaction begin(Connection connection) throws SQLException {
@@ -117,7 +120,7 @@ public final class JdbcEffects implements EffectHandler {
     try {
       insert(connection, attempt.key(), attempt.epoch());
     } catch (SQLException e) {
-      // What says that the key is there differs between databases: look.
+      // Duplicate key errors differ between databases, so look for the row.
       connection.rollback();
       Row done = find(connection, attempt.key(), "");
       if (done == null) {
@@ -139,7 +142,7 @@ public final class JdbcEffects implements EffectHandler {
     return answer;
   }
 
-  /** Refuses a leader if a later one was here. */
+  /** Advances the fence row, or fails if a higher epoch has already committed. */
   private void pass(Connection connection, Attempt attempt) throws SQLException {
     String key = attempt.key();
     String fence = key.substring(0, key.lastIndexOf('/') + 1) + "fence";

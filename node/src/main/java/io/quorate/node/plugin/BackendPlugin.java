@@ -8,23 +8,23 @@ import io.quorate.node.config.ConfigSection;
 /** A consensus protocol on the class path; found with {@link java.util.ServiceLoader}. */
 public interface BackendPlugin {
 
-  /** Name in {@code quorate.backend}, and of the section with its settings. */
+  /** Returns the value of {@code quorate.backend} for this plugin, which also names its section. */
   String name();
 
   /**
-   * Reads the settings and returns a module that binds {@link io.quorate.core.port.Backend},
-   * explicitly, {@link ObjectStorage} if the backend needs one, and {@link SharedLog} if it can be
-   * inspected there; nothing is started in it.
+   * Reads the settings and returns the backend's Guice module. The module must explicitly bind
+   * {@link io.quorate.core.port.Backend}, {@link ObjectStorage} if the backend needs it, and {@link
+   * SharedLog} if the log can be inspected there. It must not start anything.
    *
-   * @param section {@code quorate.<name>}, empty if the file has none. Wrong values are noted there
-   *     and answered with the default, so that all errors are found in one go; settings on which
-   *     all members must agree are read through {@link ConfigSection#clusterWide()}
-   * @throws IllegalArgumentException in one sentence that names the key: settings that do not go
-   *     together (as records throw in their compact constructors)
+   * @param section {@code quorate.<name>}, which may be empty. It records invalid values and
+   *     returns their defaults, so that one pass finds all errors. Read settings that all members
+   *     must share through {@link ConfigSection#clusterWide()}
+   * @throws IllegalArgumentException if settings conflict, typically from a record's constructor;
+   *     the message is one sentence that names the key
    */
   Module configure(ConfigSection section);
 
-  /** Whether replicas find each other without a list: each needs its own address only. */
+  /** Returns true if replicas discover each other, so that each needs only its own address. */
   default boolean findsMembers() {
     return false;
   }

@@ -4,30 +4,30 @@ package io.quorate.node.plugin;
 
 import io.quorate.node.config.ConfigSection;
 
-/** A kind of place for backups other than folders; found with {@link java.util.ServiceLoader}. */
+/** Provides backup storage other than directories. Loaded with {@link java.util.ServiceLoader}. */
 public interface BackupPlugin {
 
-  /** A place that is known how to reach. */
+  /** A configured backup location. */
   @FunctionalInterface
   interface Place {
     /**
-     * Opens it; the caller closes it.
+     * Opens the store. The caller must close it.
      *
-     * @throws StartException it cannot be used; says why
+     * @throws StartException if the location cannot be used
      */
     BackupStore open();
   }
 
-  /** Stands before {@code ://} in the address of such a place. */
+  /** Returns the address scheme that this plugin handles, without {@code ://}. */
   String scheme();
 
   /**
-   * Reads how the place is reached; opens nothing.
+   * Reads the settings for a location without opening it.
    *
-   * @param address what follows {@code ://}, without a slash at its end
-   * @param section {@code quorate.backup.<scheme>}, or without it {@code quorate.<scheme>}. Wrong
-   *     values are noted there
-   * @throws IllegalArgumentException the address is none; in one sentence
+   * @param address the part after {@code ://}, without a trailing slash
+   * @param section {@code quorate.backup.<scheme>} if present, otherwise {@code quorate.<scheme>};
+   *     it records invalid values
+   * @throws IllegalArgumentException if the address is invalid; the message is one sentence
    */
   Place configure(String address, ConfigSection section);
 }

@@ -9,18 +9,19 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place for backups, each with a name of its own: a folder, a bucket. All methods block, end with
- * an {@link java.io.InterruptedIOException} when the thread is interrupted, and say in one sentence
- * what went wrong.
+ * A store of named backups, such as a directory or a bucket.
+ *
+ * <p>All methods block, and throw {@link java.io.InterruptedIOException} if the thread is
+ * interrupted. Exception messages are one sentence.
  */
 public interface BackupStore extends AutoCloseable {
 
-  /** A backup that is being written: nobody takes it for one before it is published. */
+  /** A backup being written. It does not count as a backup until it is published. */
   interface Draft extends AutoCloseable {
-    /** Takes the content. */
+    /** Returns the stream to write the content to. */
     OutputStream content();
 
-    /** Makes it a backup, whole and durable. */
+    /** Completes the backup and makes it durable and visible. */
     void publish() throws IOException;
 
     /** Removes what was written, unless it was published. */
@@ -28,27 +29,27 @@ public interface BackupStore extends AutoCloseable {
     void close();
   }
 
-  /** Where a backup is, for people. */
+  /** Returns the human-readable location of a backup. */
   String describe(String name);
 
-  /** All names, and whether each is a backup or what is left of an attempt, perhaps a live one. */
+  /** Maps each name to true for a complete backup, or false for an active or abandoned draft. */
   SortedMap<String, Boolean> list() throws IOException;
 
   /**
-   * Begins to write a backup.
+   * Starts writing a backup.
    *
-   * @param manifest describes it; ends with an empty line, and has no other
-   * @throws IOException there is one of this name, or nothing can be written
+   * @param manifest the encoded manifest, whose only empty line is its last
+   * @throws IOException if the backup already exists or cannot be written
    */
   Draft create(String name, byte[] manifest) throws IOException;
 
-  /** Describes a backup, as far as it can be read; null if there is none of this name. */
+  /** Returns as much of a backup's manifest as is readable, or null if there is no such backup. */
   byte @Nullable [] manifest(String name) throws IOException;
 
   /** Reads the content of a backup. */
   InputStream content(String name) throws IOException;
 
-  /** Deletes a backup, or what is left of an attempt. */
+  /** Deletes a backup or an incomplete draft. */
   void delete(String name) throws IOException;
 
   @Override

@@ -6,11 +6,13 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SnapshotStore;
 
 /**
- * What a new group begins with that is made of a backup.
+ * The initial state of a group restored from a backup.
  *
- * @param snapshot everything but size and sum, which are found while it is written
- * @param epoch the group's own epochs are above it, as all were that the state has seen
- * @param state writes the snapshot; once. What it cannot read comes as an {@link
+ * @param snapshot the snapshot's metadata, except for size and hash, which are computed during the
+ *     write
+ * @param epoch the exclusive lower bound of the new group's epochs, so that they exceed all epochs
+ *     in the restored state
+ * @param state writes the snapshot, and may be called only once. It throws read failures as {@link
  *     java.io.UncheckedIOException}
  */
 public record GroupSeed(SnapshotRef snapshot, long epoch, SnapshotStore.Content state) {}

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 public interface Network {
 
   /**
-   * One replica's place in the network.
+   * The network identity and settings of one replica.
    *
-   * @param members all members with their addresses, this one included, ascending
-   * @param agreement hash of the settings on which all members must agree; peers with another one
-   *     are refused at the handshake
-   * @param settings the same hash without the names of the members, for peers that tell it, too;
-   *     empty: it is not known
-   * @param codec the protocol's messages as bytes
+   * @param members the addresses of all members including this one, sorted by id
+   * @param agreement the hash of the settings that all members must share; the handshake rejects
+   *     peers with a different hash
+   * @param settings the same hash without the member names, used with peers that also send it;
+   *     empty if unknown
+   * @param codec the codec for protocol messages
    */
   record Place(
       GroupId group,
@@ -35,7 +35,7 @@ public interface Network {
       String agreement,
       String settings,
       MessageCodec codec) {
-    /** Of a group whose members do not change. */
+    /** Creates the settings for a group with fixed membership. */
     public Place(
         GroupId group,
         NodeId self,
@@ -45,7 +45,7 @@ public interface Network {
       this(group, self, members, agreement, "", codec);
     }
 
-    /** The address that this replica listens at. */
+    /** Returns this replica's listen address. */
     public Endpoint address() {
       Endpoint address = members.get(self);
       if (address == null) {
@@ -55,70 +55,70 @@ public interface Network {
     }
   }
 
-  /** The network end of one replica. */
+  /** The network endpoint of one replica. */
   interface ReplicaEnd extends AutoCloseable {
-    /** The way to the peers; the runtime starts and closes it. */
+    /** Returns the transport to the peers. The runtime starts and closes it. */
     Transport transport();
 
-    /** Lets remote clients in; until then they are told to try another replica or later. */
+    /** Starts serving remote clients. Until then, they must retry later or at another replica. */
     void serve(ReplicaDoor door);
 
-    /** Ends the connections of remote clients after what is in flight was answered. */
+    /** Disconnects remote clients after responding to their in-flight requests. */
     void stopServing();
 
-    /** Frees the port and all connections; twice is harmless. */
+    /** Releases the port and closes all connections. This method is idempotent. */
     @Override
     void close();
   }
 
   /**
-   * How a replica presents itself to clients.
+   * The identity that a replica reports to clients.
    *
-   * @param members all members that it knows, with the addresses in its configuration
+   * @param members the members known to the replica, with their configured addresses
    */
   record Introduction(GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members) {}
 
-  /** A remote replica as its clients see it. Connects by itself, again and again, until closed. */
+  /** A client's connection to a remote replica. It reconnects automatically until closed. */
   interface RemoteReplica extends AutoCloseable {
     /**
-     * Asks who is there; fails with {@link java.io.IOException}, in one sentence, if it cannot be
-     * reached or refuses us, at the latest after {@code timeoutNanos}.
+     * Requests the replica's identity. If the replica is unreachable or rejects the client, the
+     * future fails within {@code timeoutNanos} with a one-sentence {@link java.io.IOException}.
      */
     CompletableFuture<Introduction> introduction(long timeoutNanos);
 
-    /** The door of the replica; refuses with {@code INDETERMINATE} what was lost on the way. */
+    /** Returns the replica's gateway. Requests lost in transit fail with {@code INDETERMINATE}. */
     Gateway gateway();
 
     /**
-     * Asks for a picture of the replica; fails with {@link java.io.IOException} if it cannot be
-     * reached, at the latest after {@code timeoutNanos}.
+     * Requests the replica's status. If the replica is unreachable, the future fails within {@code
+     * timeoutNanos} with {@link java.io.IOException}.
      */
     CompletableFuture<ReplicaReport> report(long timeoutNanos);
 
-    /** Ends the connection. */
+    /** Closes the connection. */
     @Override
     void close();
   }
 
   /**
-   * Takes the port of a replica. Blocks shortly.
+   * Binds a replica's port. Blocks briefly.
    *
-   * @throws StartException the port is in use or may not be used, or the host is not of this
-   *     machine, or the TLS files are of no use
+   * @throws StartException if the port is in use or not permitted, the host is not local, or the
+   *     TLS files are invalid
    */
   ReplicaEnd open(Place place);
 
   /**
-   * Turns to a replica as a client; returns at once, whether it can be reached or not.
+   * Creates a client connection to a replica. Returns immediately, even if it is unreachable.
    *
-   * @param group refuse replicas of other groups; null: take whatever group is served there
-   * @throws StartException the TLS files are of no use
+   * @param group the group that the replica must belong to, or null to accept any
+   * @throws StartException if the TLS files are invalid
    */
   RemoteReplica connect(@Nullable GroupId group, Endpoint address);
 
   /**
-   * What people should know before it gets in the way, a sentence each: a certificate that is about
-   * to end, on this side or on one that was met. Never blocks.
+   * Returns warnings for operators, one sentence each, such as a local or remote certificate that
+   * expires soon. Never blocks.
    */
   default List<String> notices() {
     return List.of();

@@ -4,11 +4,13 @@ package io.quorate.node.plugin;
 
 import java.io.IOException;
 
-/** A replica answered that this client has no right to that; the message says which it lacks. */
+/** Thrown when a replica denies access to a client. The message names the missing permission. */
 public final class NotAllowed extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence who may not do what, and which setting would allow it. */
+  /**
+   * Creates an exception whose message names the client, the operation and the setting to change.
+   */
   public NotAllowed(String message, Throwable cause) {
     super(message, cause);
   }

@@ -14,11 +14,11 @@ import io.quorate.core.port.ObjectStore;
 public interface ObjectStorage {
 
   /**
-   * Connects one replica with its store, and finds out whether the store can be used at all.
-   * Blocks. The caller closes the store.
+   * Connects a replica to its object store and checks that the store is usable. Blocks. The caller
+   * must close the store.
    *
-   * @throws StartException the store does not exist, refuses us, or does not keep the promises that
-   *     the protocol rests on
+   * @throws StartException if the store does not exist, denies access, or lacks the guarantees that
+   *     the protocol requires
    */
   ObjectStore open(GroupId group, NodeId node);
 }

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A log that belongs to a group instead of a replica's folder, to be looked at without a replica.
- * Bound by the module of a backend that keeps such a one; others bind none.
+ * Direct access to a log that all replicas share, without running a replica. Only backends with
+ * such a log bind this interface.
  */
 @FunctionalInterface
 public interface SharedLog {
 
   /**
-   * Describes and verifies the log without changing anything. Blocks until all of it was read.
+   * Describes and verifies the log without modifying it. Blocks until the whole log is read.
    *
-   * @param nowNanos the time, since 1970
-   * @throws StartException the log cannot be reached
+   * @param nowNanos the current time in nanoseconds since 1970
+   * @throws StartException if the log is unreachable
    */
   Inspection inspect(GroupId group, long nowNanos);
 
@@ -37,35 +37,35 @@ public interface SharedLog {
   }
 
   /**
-   * Says what keeps a new group of this name from being founded there; empty if nothing does.
-   * Changes nothing. Blocks.
+   * Returns the reason why a group with this name cannot be created, or an empty string if it can.
+   * Blocks and modifies nothing.
    *
-   * @throws StartException the log cannot be reached
+   * @throws StartException if the log is unreachable
    */
   default String occupant(GroupId group) {
     return "";
   }
 
   /**
-   * Founds a group that begins with a backup: all of it is there on return, and no group if this
-   * fails. Blocks.
+   * Creates a group from a backup. On return the group is complete; on failure none is created.
+   * Blocks.
    *
-   * @param members ascending
-   * @throws IOException the state cannot be written
-   * @throws StartException there is a group already, or the log cannot be reached
+   * @param members the members in ascending order
+   * @throws IOException if the state cannot be written
+   * @throws StartException if the group already exists or the log is unreachable
    */
   default void found(GroupId group, List<NodeId> members, GroupSeed seed) throws IOException {
     throw new StartException("this backend cannot begin with a backup");
   }
 
   /**
-   * What was found.
+   * The result of inspecting a log.
    *
-   * @param facts name and value, in the order in which they are worth reading
-   * @param notes what is no damage, but worth knowing
-   * @param damage a sentence each; empty: everything is as it was written
-   * @param createdLastHour objects written in the last hour by their own times, and still there;
-   *     each was paid for once
+   * @param facts name-value pairs in display order
+   * @param notes findings that are not corruption
+   * @param damage one sentence per problem; empty if the log is intact
+   * @param createdLastHour the number of existing objects with a timestamp in the last hour, each
+   *     of which cost one billed write
    */
   record Inspection(
       List<Map.Entry<String, String>> facts,

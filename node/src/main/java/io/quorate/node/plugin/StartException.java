@@ -5,19 +5,19 @@ package io.quorate.node.plugin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica cannot start, for a reason that its operator can mend: a port in use, a folder that
- * cannot be written or belongs to another node. The message is one sentence that names the thing
- * and what would help; it is what the operator sees.
+ * Thrown when a replica cannot start for a reason that the operator can fix, such as a port in use
+ * or a data directory that is read-only or belongs to another node. The message is shown to the
+ * operator, and states the problem and the fix in one sentence.
  */
 public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence what is in the way and what would help. */
+  /** Creates an exception whose message states the problem and the fix. */
   public StartException(String message) {
     this(message, null);
   }
 
-  /** Says in one sentence what is in the way and what would help. */
+  /** Creates an exception with a cause. The message states the problem and the fix. */
   public StartException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

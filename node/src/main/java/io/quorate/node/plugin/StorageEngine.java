@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 /** Opens the durable files of replicas. */
 public interface StorageEngine {
 
-  /** What one replica keeps on disk; open until closed. */
+  /** The open files of one replica. */
   interface Opened extends AutoCloseable {
-    /** The log and the hard state; closed together with this. */
+    /** Returns the store for the log and hard state. It is closed with this object. */
     LogStore log();
 
-    /** The snapshots; closed together with this. */
+    /** Returns the snapshot store. It is closed with this object. */
     SnapshotStore snapshots();
 
     /**
-     * Where the replica keeps what it remembers of its group; null if this storage has no place for
-     * it, then a replica that comes back without its files is not told from one that has them.
+     * Returns the file that stores the group membership, or null if unsupported. Without it, the
+     * group cannot detect that a restarted replica has lost its files.
      */
     default @Nullable SmallFile members() {
       return null;
@@ -49,35 +49,35 @@ public interface StorageEngine {
       }
     }
 
-    /** Frees the files and their lock; twice is harmless. */
+    /** Closes the files and releases their lock. This method is idempotent. */
     @Override
     void close();
   }
 
   /**
-   * Opens the files of one replica, or creates them at its first start. Blocks.
+   * Opens a replica's files, creating them on first start. Blocks.
    *
-   * @param directory of this replica alone; created if missing
-   * @param backend name of the protocol whose files they are
-   * @throws StartException the folder cannot be written, is in use by another process, belongs to
-   *     another group or node, was written by another protocol, or is damaged
+   * @param directory the replica's own directory, created if missing
+   * @param backend the name of the backend that owns the files
+   * @throws StartException if the directory is not writable, is in use by another process, belongs
+   *     to another group, node or backend, or is corrupt
    */
   Opened open(Path directory, GroupId group, NodeId node, String backend);
 
   /**
-   * Names the files in a directory that belong to a replica; empty: one can be made there. Changes
-   * nothing. Blocks.
+   * Lists the replica files in a directory. If there are none, a replica can be created there.
+   * Blocks and modifies nothing.
    */
   default List<String> filesOfReplica(Path directory) {
     return List.of();
   }
 
   /**
-   * Makes the files of a replica that takes the place of one whose disk is lost; after a crash in
-   * between no replica starts on them. Blocks.
+   * Creates the files for a replica that lost its disk. If the process crashes during this call, no
+   * replica can start from the partial files. Blocks.
    *
-   * @param fill writes what the replica must find when it starts
-   * @throws StartException the directory holds files of a replica, or cannot be used
+   * @param fill writes the replica's initial state
+   * @throws StartException if the directory already contains replica files or cannot be used
    */
   default void replaceLost(
       Path directory, GroupId group, NodeId node, String backend, Consumer<Opened> fill) {
@@ -85,11 +85,11 @@ public interface StorageEngine {
   }
 
   /**
-   * Describes and verifies a directory without changing anything in it. Blocks.
+   * Describes and verifies a data directory without modifying it. Blocks.
    *
-   * @param out gets the description, a fact a line
-   * @return whether everything found is as it was written
-   * @throws StartException the folder does not exist or is not one of this engine's
+   * @param out receives the description, one item per line
+   * @return true if no corruption was found
+   * @throws StartException if the directory does not exist or was not created by this engine
    */
   boolean inspect(Path directory, java.io.PrintWriter out);
 

@@ -8,17 +8,17 @@ import io.quorate.node.config.ConfigSection;
 /** A storage engine on the class path; found with {@link java.util.ServiceLoader}. */
 public interface StoragePlugin {
 
-  /** Name in {@code quorate.storage}, and of the section with its settings. */
+  /** Returns the value of {@code quorate.storage} for this plugin, which also names its section. */
   String name();
 
-  /** The name that it had in earlier releases: files that have it, or its section, are read. */
+  /** Returns the name used by earlier releases, still accepted as a value and as a section name. */
   default String formerName() {
     return name();
   }
 
   /**
-   * Reads the settings, as {@link BackendPlugin#configure} does, and returns a module that binds
-   * {@link StorageEngine}, explicitly; nothing is opened in it.
+   * Reads the settings and returns a module that explicitly binds {@link StorageEngine}. The module
+   * must not open anything. See {@link BackendPlugin#configure}.
    */
   Module configure(ConfigSection section);
 }

@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 /** A transport on the class path; found with {@link java.util.ServiceLoader}. */
 public interface TransportPlugin {
 
-  /** Name in {@code quorate.transport}, and of the section with its settings. */
+  /**
+   * Returns the value of {@code quorate.transport} for this plugin, which also names its section.
+   */
   String name();
 
   /**
-   * Reads the settings, as {@link BackendPlugin#configure} does, and returns a module that binds
-   * {@link Network}, explicitly; nothing is opened in it.
+   * Reads the settings and returns a module that explicitly binds {@link Network}. The module must
+   * not open anything. See {@link BackendPlugin#configure}.
    *
-   * @param tls null: plain connections
+   * @param tls the TLS settings, or null for plaintext connections
    */
   Module configure(ConfigSection section, @Nullable TlsSettings tls);
 }
