@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A failed run that was made smaller, as a text to read and to run: a script of {@link SimScript},
- * and in its comments what does not hold, what became of replicas and leaders before, and the last
- * events in a column for each replica.
+ * Formats a minimized failing run as a runnable {@link SimScript}. Comments in the script show the
+ * failure, the earlier faults and role changes, and the last events with one column per replica.
  */
 public final class AnnotatedTrace {
   private static final int STORY_LINES_MAX = 100;
@@ -21,11 +20,11 @@ public final class AnnotatedTrace {
   private AnnotatedTrace() {}
 
   /**
-   * Writes the text.
+   * Returns the annotated script.
    *
-   * @param found the run as it failed first
-   * @param smaller what is left of it, with its whole trace
-   * @param replay line for the shell that runs the text
+   * @param found the original failing run
+   * @param smaller the minimized run, with its full trace
+   * @param replay the shell command that runs the script
    */
   public static String of(SimResult found, SimResult smaller, String replay) {
     StringBuilder text = new StringBuilder();
@@ -50,7 +49,7 @@ public final class AnnotatedTrace {
     return text.toString();
   }
 
-  /** What was cut away, in one line. */
+  /** Returns a one-line summary of what minimization removed. */
   public static String difference(SimPlan found, SimPlan smaller) {
     return String.format(
         Locale.ROOT,

@@ -7,7 +7,7 @@ import io.quorate.sim.cluster.SimPlugin;
 import java.util.Locale;
 import java.util.ServiceLoader;
 
-/** The backends that come with Quorate, for tests that try a service on each of them. */
+/** Built-in backends, for tests that run a service on each of them. */
 public enum Backends {
   /** Raft. */
   RAFT,
@@ -17,7 +17,7 @@ public enum Backends {
   S3;
 
   /**
-   * How the simulator runs it.
+   * Returns this backend's adapter for the simulator.
    *
    * @throws IllegalStateException if its artifact is not on the class path
    */
@@ -26,9 +26,10 @@ public enum Backends {
   }
 
   /**
-   * How the simulator runs any backend on the class path, also one that these names leave out.
+   * Returns the simulator adapter for any backend on the class path, including those not in this
+   * enum.
    *
-   * @throws IllegalStateException if there is none of that name
+   * @throws IllegalStateException if there is no backend with this name
    */
   public static SimBackend simulated(String name) {
     for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class, Backends.class.getClassLoader())) {

@@ -21,15 +21,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries a service of one's own: its state machine in a group of replicas, under the faults of a
- * seed, driven by clients that send its commands. See {@link Simulation#machine} and {@link
- * Simulation#typed}.
+ * Tests your state machine in a simulated group, with random faults and clients that submit your
+ * commands. Create one with {@link Simulation#machine} or {@link Simulation#typed}.
  *
- * <p>Immutable; every method gives another one.
+ * <p>This class is immutable. Each configuration method returns a modified copy.
  *
- * @param <M> the state machine
- * @param <C> its commands
- * @param <Q> its queries
+ * @param <M> the state machine type
+ * @param <C> the command type
+ * @param <Q> the query type
  */
 public final class MachineSimulation<M extends StateMachine, C, Q> {
   private static final Duration SMALLER_MAX = Duration.ofSeconds(10);
@@ -48,7 +47,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     this.lastSeed = lastSeed;
   }
 
-  /** The same with so many clients, which submit these commands. */
+  /** Returns a copy with the given number of clients, which submit the generated commands. */
   public MachineSimulation<M, C, Q> clients(int number, Draw<? extends C> commands) {
     if (number < 1) {
       throw new IllegalArgumentException("a service needs at least one client, not " + number);
@@ -56,17 +55,17 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return with(setup.with(number, commands, setup.queries()));
   }
 
-  /** The same with clients that also ask these queries, and get linearizable answers. */
+  /** Returns a copy whose clients also send the generated queries as linearizable reads. */
   public MachineSimulation<M, C, Q> queries(Draw<? extends Q> queries) {
     return with(setup.with(setup.clients(), setup.commands(), queries));
   }
 
-  /** The same with something that must hold after every command, on every replica. */
+  /** Returns a copy that checks an invariant after every command, on every replica. */
   public MachineSimulation<M, C, Q> invariant(Predicate<? super M> holds) {
     return invariant("number " + (setup.invariants().size() + 1), holds);
   }
 
-  /** The same with something that must hold after every command, and a name for it. */
+  /** Returns a copy that checks a named invariant after every command, on every replica. */
   public MachineSimulation<M, C, Q> invariant(String name, Predicate<? super M> holds) {
     Map<String, Predicate<? super M>> more = new LinkedHashMap<>(setup.invariants());
     more.put(name, holds);
@@ -74,11 +73,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   }
 
   /**
-   * The same with somebody outside who does what effects of a type ask for. Calls are lost, refused
-   * and repeated, as the seed draws them.
+   * Returns a copy with a simulated external receiver for one effect type. Calls to it are randomly
+   * lost, rejected and duplicated.
    *
-   * @param answer given the payload; what it returns is a command of the state machine, null for
-   *     none
+   * @param answer maps the payload to a state machine command, or to null for none
    */
   public MachineSimulation<M, C, Q> effect(
       String type, Function<byte[], byte @Nullable []> answer) {
@@ -87,15 +85,17 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return with(setup.withReceivers(more));
   }
 
-  /** The same with other words for commands, in reports. */
+  /** Returns a copy that uses the given function to format commands in reports. */
   public MachineSimulation<M, C, Q> words(Function<byte[], String> command) {
     return with(setup.withWords(command));
   }
 
   /**
-   * The same, examining the state machine after every run: each command is applied again on copies
-   * that went through a snapshot, and must come to the same. Finds mistakes that the run itself
-   * survived by luck. It also changes the JVM's default locale for the length of one short replay.
+   * Returns a copy that audits the state machine for determinism after every run. Each command is
+   * replayed on copies restored from a snapshot, and must produce the same result and state. This
+   * finds bugs that the run itself did not trigger.
+   *
+   * <p>The audit briefly changes the JVM's default locale.
    */
   public MachineSimulation<M, C, Q> audit() {
     return with(setup.audited());
@@ -125,17 +125,17 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return with(setup.withUpgrade(new Upgrade(setup.kind(), newCode, newCommands)));
   }
 
-  /** The same with another virtual time under faults, for each seed. */
+  /** Returns a copy that injects faults for the given virtual time per seed. */
   public MachineSimulation<M, C, Q> time(Duration time) {
     return new MachineSimulation<>(simulation.time(time), setup, firstSeed, lastSeed);
   }
 
-  /** The same with other faults, see {@link Simulation#faults}. */
+  /** Returns a copy with the given faults. See {@link Simulation#faults}. */
   public MachineSimulation<M, C, Q> faults(String names) {
     return new MachineSimulation<>(simulation.faults(names), setup, firstSeed, lastSeed);
   }
 
-  /** The same with these seeds, the last one included. */
+  /** Returns a copy that runs the seeds from {@code first} to {@code last}, inclusive. */
   public MachineSimulation<M, C, Q> seeds(long first, long last) {
     if (last < first) {
       throw new IllegalArgumentException("there are no seeds from " + first + " to " + last);
@@ -147,7 +147,9 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return new MachineSimulation<>(simulation, other, firstSeed, lastSeed);
   }
 
-  /** Runs all seeds, and throws an {@link AssertionError} that tells of the first that fails. */
+  /**
+   * Runs the seeds and throws an {@link AssertionError} that describes the first failure, if any.
+   */
   public void assertPasses() {
     String failure = run();
     if (failure != null) {
@@ -155,7 +157,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     }
   }
 
-  /** Runs the seeds up to the first that fails; its report, or null if all passed. */
+  /** Runs the seeds until one fails. Returns its report, or null if all pass. */
   public @Nullable String run() {
     if (setup.commands() == null) {
       throw new IllegalStateException("say what clients submit: clients(3, (random, client) -> …)");
@@ -192,7 +194,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
                 .toList());
   }
 
-  /** Commands of anybody's may be larger than those that the limits of a seed are drawn for. */
+  /** Raises the randomly chosen limits, which may be too small for the user's commands. */
   private SimPlan roomy(SimPlan plan) {
     ClusterOptions drawn = plan.cluster();
     SimPlan roomy =
@@ -202,7 +204,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
         : roomy.withWorkload(roomy.workload().withClients(setup.clients()));
   }
 
-  /** One seed, and what was replicated in the last run of it. */
+  /** The simulation of one seed and the workload of its latest run. */
   private static final class Stage<M extends StateMachine, C, Q> {
     private final Simulation simulation;
     private @Nullable MachineWork<M, C, Q> last;
@@ -226,7 +228,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     Finding found = stage.last == null ? null : stage.last.examine();
     SimResult smaller =
         new Minimiser(stage.simulation, SMALLER_RUNS_MAX, SMALLER_MAX).minimise(failed);
-    SimResult told = smaller.passed() ? failed : smaller; // chance may have let it pass
+    SimResult told = smaller.passed() ? failed : smaller; // the bug may be nondeterministic
     Finding again = stage.last == null ? null : stage.last.examine();
     Finding finding = again == null ? found : again;
     int clients = told.plan().workload().clients();

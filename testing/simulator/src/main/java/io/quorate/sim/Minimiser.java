@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a failing run smaller while it fails in the same way: shorter, fewer families of faults,
- * fewer faults, fewer clients, a calmer network. What is left tells the story.
+ * Shrinks a failing run while preserving the kind of failure. It tries a shorter run, fewer fault
+ * families, fewer faults, fewer clients and a reliable network.
  */
 public final class Minimiser {
   private final Simulation simulation;
@@ -22,18 +22,19 @@ public final class Minimiser {
   private int runs;
 
   /**
-   * A minimiser that runs the simulation at most so often.
+   * Creates a minimizer that tries at most {@code runsMax} smaller runs.
    *
-   * @param simulation the one that failed
+   * @param simulation the simulation that failed
    */
   public Minimiser(Simulation simulation, int runsMax) {
     this(simulation, runsMax, Duration.ofDays(1));
   }
 
   /**
-   * A minimiser that runs the simulation at most so often, and begins no run after so much time.
+   * Creates a minimizer that tries at most {@code runsMax} smaller runs, and stops trying after
+   * {@code timeMax}.
    *
-   * @param simulation the one that failed
+   * @param simulation the simulation that failed
    */
   public Minimiser(Simulation simulation, int runsMax, Duration timeMax) {
     this.simulation = simulation;
@@ -41,7 +42,7 @@ public final class Minimiser {
     this.timeMax = timeMax;
   }
 
-  /** The smallest run found that fails as {@code failed} did, with its whole trace. */
+  /** Returns the smallest run found that fails like {@code failed}, with its full trace. */
   public SimResult minimise(SimResult failed) {
     String kind = kind(failed);
     if (kind == null) {
@@ -62,12 +63,15 @@ public final class Minimiser {
     return simulation.capture().run(best);
   }
 
-  /** Runs made so far. */
+  /** Returns the number of runs tried so far. */
   public int runs() {
     return runs;
   }
 
-  /** Ends at the failure; a failure that shows only after the faults may need fewer of them. */
+  /**
+   * Truncates the run at the failure. If it failed after the fault phase, halves that phase
+   * repeatedly instead.
+   */
   private SimPlan shorter(SimResult failed, String kind) {
     SimPlan best = failed.plan();
     if (failed.failedAtNanos() < best.timeNanos()) {
@@ -143,7 +147,7 @@ public final class Minimiser {
     return runs >= runsMax || System.nanoTime() - startedNanos >= timeMax.toNanos();
   }
 
-  /** What kind of failure it is: its text without numbers and names. */
+  /** Classifies a failure by the start of its message, ignoring numbers and node names. */
   private static @Nullable String kind(SimResult result) {
     String failure = result.failure();
     if (failure == null) {

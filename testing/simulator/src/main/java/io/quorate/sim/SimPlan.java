@@ -8,15 +8,16 @@ import io.quorate.sim.workload.WorkloadOptions;
 import java.util.List;
 
 /**
- * Everything that makes a run: the same plan on the same code is the same run, event by event.
+ * The complete input of a run. The same plan on the same code produces the same events.
  *
- * @param seed of all random streams
- * @param base what the options were drawn for: {@code swarm}, {@code none}, families of faults, or
- *     {@code calm} if they were not drawn, {@code own} if a test made them up
- * @param timeNanos virtual time under faults, before the world is healed
- * @param proofNanos virtual time within which the healed group must have recovered
- * @param faults schedule
- * @param quorum number of replicas that commit an entry; 0: a majority
+ * @param seed the seed of all random streams
+ * @param base the source of the options: {@code swarm}, {@code none} or a list of fault families
+ *     for random options, {@code calm} for fixed defaults, or {@code own} for options supplied by a
+ *     test
+ * @param timeNanos the virtual duration of the fault phase, after which faults are healed
+ * @param proofNanos the virtual time within which the group must then recover
+ * @param faults the fault schedule
+ * @param quorum the number of replicas needed to commit an entry, or 0 for a majority
  */
 public record SimPlan(
     long seed,
@@ -28,7 +29,7 @@ public record SimPlan(
     List<Fault> faults,
     int quorum) {
 
-  /** Base of a plan for which nothing was drawn: neither faults nor options. */
+  /** The base of a plan with no random faults or options. */
   static final String CALM = "calm";
 
   /** Creates a plan with majority quorums. */
@@ -43,7 +44,7 @@ public record SimPlan(
     this(seed, base, timeNanos, proofNanos, cluster, workload, faults, 0);
   }
 
-  /** A plan with options that a test made up, and that no script can tell. */
+  /** Creates a plan with custom options, which a script cannot express. */
   public SimPlan(
       long seed,
       long timeNanos,
@@ -62,7 +63,7 @@ public record SimPlan(
     return new SimPlan(seed, base, timeNanos, proofNanos, cluster, workload, faults, other);
   }
 
-  /** The same until a time, without the faults that come later. */
+  /** Returns a copy that ends at the given time and omits later faults. */
   SimPlan until(long nanos) {
     List<Fault> earlier = faults.stream().filter(fault -> fault.atNanos() < nanos).toList();
     return withTime(nanos).withFaults(earlier);
@@ -76,7 +77,7 @@ public record SimPlan(
     return new SimPlan(seed, base, timeNanos, proofNanos, cluster, other, faults, quorum);
   }
 
-  /** The same on a network that loses, repeats and reorders nothing by itself. */
+  /** Returns a copy without background message loss, duplication or reordering. */
   SimPlan withCalmNetwork() {
     return withCluster(cluster.withPeerLink(cluster.peerLink().withoutFaults()));
   }

@@ -10,15 +10,15 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run came to.
+ * The result of a simulation run.
  *
- * @param plan what was run
- * @param failure what does not hold; null if all held
- * @param failedAtNanos virtual time of the failure, or of the end
- * @param reproduce one line for the shell that runs the same again
- * @param hash over all events: equal for equal runs
- * @param undecided whether all that failed is that a check found no verdict within its limits
- * @param trace all lines if they were captured, else the newest
+ * @param plan the plan that was run
+ * @param failure a description of the failure, or null if the run passed
+ * @param failedAtNanos the virtual time of the failure, or of the end of the run
+ * @param reproduce a shell command that reproduces the run
+ * @param hash a hash of all events, equal for identical runs
+ * @param undecided whether the only failure is a check that reached its limits without a verdict
+ * @param trace the full trace if it was captured, otherwise its last lines
  */
 public record SimResult(
     SimPlan plan,
@@ -32,16 +32,16 @@ public record SimResult(
     List<TraceLine> trace) {
 
   /**
-   * What was done.
+   * Statistics of a run.
    *
-   * @param events of the event queue
-   * @param messages sent between replicas
-   * @param lost of them
-   * @param faults injected
-   * @param operations called by clients
-   * @param completed of them, with a result
-   * @param commands applied by the state machine, each counted once
-   * @param elections won
+   * @param events simulator events processed
+   * @param messages messages sent between replicas
+   * @param lost messages lost
+   * @param faults faults injected
+   * @param operations operations invoked by clients
+   * @param completed operations that returned a result
+   * @param commands distinct commands applied
+   * @param elections elections won
    */
   public record Counts(
       long events,
@@ -53,22 +53,22 @@ public record SimResult(
       long commands,
       long elections) {}
 
-  /** Whether all held. */
+  /** Returns true if all checks passed. */
   public boolean passed() {
     return failure == null;
   }
 
-  /** One word: {@code passed}, {@code failed} or {@code undecided}. Only the first is good. */
+  /** Returns {@code passed}, {@code failed} or {@code undecided}. Only the first is a success. */
   public String verdict() {
     return passed() ? "passed" : undecided ? "undecided" : "failed";
   }
 
-  /** Hash as people compare it. */
+  /** Returns the trace hash in hexadecimal. */
   public String hashText() {
     return HexFormat.of().toHexDigits(hash);
   }
 
-  /** One line for a passed run, a report for a failed one. */
+  /** Returns a one-line summary if the run passed, or a detailed report otherwise. */
   public String report() {
     if (failure == null) {
       return String.format(

@@ -19,18 +19,18 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a plan: a safety phase with faults, in which nothing wrong may happen; then the world
- * is healed, and the group must work again within a bound.
+ * One run of a plan. The safety phase injects faults and checks invariants. The liveness phase then
+ * heals the faults and requires the group to recover within a time limit.
  */
 final class SimRun {
   private static final long EVENTS_MAX = 3_000_000;
 
-  /** Far more than the busiest groups need; what goes beyond it in the long run has no end. */
+  /** Far above the rate of the busiest groups. Sustaining it indicates a livelock. */
   private static final long EVENTS_PER_SECOND_MAX = 50_000;
 
   private static final long ANSWER_WITHIN_NANOS = 20_000_000_000L;
 
-  /** A leader that was stopped for long forgets nobody for a while. */
+  /** After a long pause, a leader waits a while before it expires sessions. */
   private static final long FORGET_WITHIN_NANOS = 90_000_000_000L;
 
   private final SimPlan plan;
@@ -71,7 +71,7 @@ final class SimRun {
       work.start();
       injector.plan(plan.faults());
       world.runUntil(plan.timeNanos());
-      if (world.failure() == null) { // else the trace ends with what went wrong
+      if (world.failure() == null) { // otherwise the trace should end at the failure
         injector.stop();
         prove();
       }
@@ -88,7 +88,7 @@ final class SimRun {
     return result();
   }
 
-  /** All faults have ended: the group must work again, for everybody. */
+  /** Checks liveness: now that the faults have ended, the group must serve every client. */
   private void prove() {
     work.stop();
     work.prove();
@@ -113,9 +113,8 @@ final class SimRun {
       world.fail("no recovery within " + plan.proofNanos() / 1_000_000_000 + " s: " + what);
       return;
     }
-    // A replica must not forget a call: whatever it was asked, it has to answer in the end. New
-    // ones
-    // may come all the time: clients keep their sessions alive.
+    // A replica must eventually respond to every call. Check only the calls received so far,
+    // because clients keep sending keep-alives.
     long asked = world.now();
     world.runUntil(() -> cluster.oldestOpenCallNanos() > asked, asked + ANSWER_WITHIN_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
@@ -136,7 +135,7 @@ final class SimRun {
     }
   }
 
-  /** Whether a change of the members has a step left, and waits for nobody who is dead. */
+  /** Returns true if a membership change is incomplete although all members are running. */
   private boolean isChanging() {
     Configuration members = cluster.oracle().members();
     return cluster.bucket() == null
@@ -145,7 +144,7 @@ final class SimRun {
         && !ChangeRules.course(members).getLast().equals(members);
   }
 
-  /** Those whose time had come when the dead client was forgotten must fire. */
+  /** Checks that all timers fire that were due when the dead client's session expired. */
   private void proveTimers() {
     long timeNanos = cluster.oracle().lastTimeNanos();
     world.runUntil(() -> work.overdue(timeNanos) == null, world.now() + ANSWER_WITHIN_NANOS);
@@ -155,7 +154,7 @@ final class SimRun {
     }
   }
 
-  /** What keeps the live replicas from being one group in one state; null if nothing does. */
+  /** Describes why the live replicas have not converged, or returns null if they have. */
   private @Nullable String differences() {
     SimNode leader = cluster.leader();
     if (leader == null) {
@@ -169,7 +168,7 @@ final class SimRun {
         return node.id() + " was removed, and goes on";
       }
       if (cluster.oracle().isRemoved(node.id()) || !(node.isFounder() || isKnown(node))) {
-        continue; // never taken in, perhaps: it waits
+        continue; // removed, or still waiting to be added
       }
       Configuration known = cluster.oracle().configurationOf(leader.id());
       if (cluster.bucket() != null && (known == null || !known.has(node.id()))) {

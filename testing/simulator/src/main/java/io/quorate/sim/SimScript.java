@@ -14,14 +14,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plan as text, to be kept, sent and replayed on any backend.
+ * Reads and writes plans as text, so that they can be saved, shared and replayed on any backend.
  *
  * <pre>
- * # what it shows
+ * # description of the scenario
  * seed 7
  * time 20s
- * base calm          # or the options that a seed draws: swarm, none, crash,partition, …
- * network calm       # as drawn, but nothing is lost, repeated or out of order by itself
+ * base calm          # or random options for: swarm, none, crash,partition, …
+ * network calm       # no background message loss, duplication or reordering
  * nodes 3
  * quorum 2           # replicas that commit an entry, if the protocol has flexible quorums
  * clients 2
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * when n3 leads crash n3 for 500ms
  * </pre>
  *
- * <p>Everything but the faults may be left out: seed 1, 20 s, calm, three replicas, three clients.
+ * <p>All settings are optional. The defaults are seed 1, 20 s, base {@code calm}, three replicas
+ * and three clients.
  */
 public final class SimScript {
   private static final int NODES_MAX = 9;
@@ -57,18 +58,18 @@ public final class SimScript {
   }
 
   /**
-   * Reads a plan.
+   * Parses a script.
    *
-   * @throws IllegalArgumentException naming the line that is wrong
+   * @throws IllegalArgumentException if the script is invalid; the message gives the line number
    */
   public static SimPlan parse(String text) {
     return parse(text, OptionalLong.empty(), OptionalLong.empty());
   }
 
   /**
-   * Reads a plan, with a seed and a time in nanoseconds that count instead of the text's own.
+   * Parses a script, optionally overriding its seed and time.
    *
-   * @throws IllegalArgumentException naming the line that is wrong
+   * @throws IllegalArgumentException if the script is invalid; the message gives the line number
    */
   public static SimPlan parse(String text, OptionalLong seed, OptionalLong timeNanos) {
     SimScript script = new SimScript(seed, timeNanos);
@@ -186,7 +187,7 @@ public final class SimScript {
     if (clients != 0) {
       plan = plan.withWorkload(plan.workload().withClients(clients));
     }
-    // Also with a seed that draws them: scenarios of before there were any go on as they did.
+    // Override the seed's choice, so that scripts older than these options behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
     checkPlaces(plan);
     if (quorum > plan.cluster().nodes()) {
@@ -201,7 +202,7 @@ public final class SimScript {
     return (calmNetwork ? plan.withCalmNetwork() : plan).withFaults(faults).withQuorum(quorum);
   }
 
-  /** Nobody can do anything to a replica or a client that is not there. */
+  /** Checks that faults refer only to replicas and clients that exist. */
   private void checkPlaces(SimPlan plan) {
     for (int i = 0; i < faults.size(); i++) {
       Fault fault = faults.get(i);
@@ -271,7 +272,7 @@ public final class SimScript {
     return number <= (place.startsWith("n") ? plan.cluster().nodes() : plan.workload().clients());
   }
 
-  /** Writes a plan, as {@link #parse} reads it back. */
+  /** Formats a plan as a script that {@link #parse} accepts. */
   public static String text(SimPlan plan) {
     StringBuilder text = new StringBuilder();
     text.append("seed ").append(plan.seed()).append('\n');

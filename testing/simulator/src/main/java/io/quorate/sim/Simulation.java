@@ -21,14 +21,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a group of replicas in a simulated world: one thread, virtual time, every choice from one
- * seed. The same seed on the same code gives the same run, event by event.
+ * Runs a group of replicas in a deterministic simulation, on one thread and in virtual time. All
+ * randomness comes from one seed, so the same seed on the same code produces the same events.
  *
  * <pre>{@code
  * SimResult result = Simulation.of(backend).seed(42).time(Duration.ofSeconds(20)).run();
  * }</pre>
  *
- * <p>Immutable; every method gives another simulation.
+ * <p>This class is immutable. Each configuration method returns a modified copy.
  */
 public final class Simulation {
   private final SimBackend backend;
@@ -39,13 +39,13 @@ public final class Simulation {
   private final Extras extras;
 
   /**
-   * What most runs leave as it is.
+   * Less common options.
    *
-   * @param capture whether to keep every line of the trace
+   * @param capture whether to keep the full trace
    * @param audit whether to apply every command twice
-   * @param command line for the shell that runs the same; null: the one that names the seed
-   * @param nodes size of the group; 0: as the seed draws it
-   * @param works what is replicated; null: registers, to find out about the protocol
+   * @param command the shell command that reproduces the run, or null to derive it from the seed
+   * @param nodes the group size, or 0 for a random size
+   * @param works the workload, or null for the register workload that tests the protocol
    */
   private record Extras(
       boolean capture,
@@ -64,12 +64,12 @@ public final class Simulation {
     this.extras = extras;
   }
 
-  /** Seed 1, twenty seconds, swarm faults, on one of the backends that come with Quorate. */
+  /** Creates a simulation of a built-in backend with seed 1 and 20 seconds of swarm faults. */
   public static Simulation of(Backends backend) {
     return of(backend.simulated());
   }
 
-  /** Seed 1, twenty seconds, swarm faults. */
+  /** Creates a simulation with seed 1 and 20 seconds of swarm faults. */
   public static Simulation of(SimBackend backend) {
     Extras none = new Extras(false, false, null, 0, null);
     return new Simulation(
@@ -77,59 +77,62 @@ public final class Simulation {
   }
 
   /**
-   * The same, with plans that are drawn for every kind of protocol: equal seeds give the same
-   * group, workload and faults, whatever the backend.
+   * Returns a copy with backend-independent plans: a seed produces the same group, workload and
+   * faults on every backend.
    */
   public Simulation alike() {
     return new Simulation(backend, Ground.ALL, seed, time, faults, extras);
   }
 
-  /** The same with another seed. */
+  /** Returns a copy with the given seed. */
   public Simulation seed(long other) {
     return new Simulation(backend, ground, other, time, faults, extras);
   }
 
-  /** The same with another virtual time under faults. */
+  /** Returns a copy that injects faults for the given virtual time. */
   public Simulation time(Duration other) {
     return new Simulation(backend, ground, seed, other, faults, extras);
   }
 
   /**
-   * The same with other faults: {@code swarm}, {@code none}, or families such as {@code
-   * crash,partition}.
+   * Returns a copy with the given faults.
+   *
+   * @param names {@code swarm} for a random mix, {@code none}, or fault families such as {@code
+   *     crash,partition}
    */
   public Simulation faults(String names) {
     return new Simulation(backend, ground, seed, time, names, extras);
   }
 
-  /** The same, keeping every line of the trace. */
+  /** Returns a copy that keeps the full trace. */
   public Simulation capture() {
     return with(new Extras(true, extras.audit, extras.command, extras.nodes, extras.works));
   }
 
   /**
-   * The same, applying every command twice, on the state and on a copy of it made through a
-   * snapshot, which must come to the same; see {@link DeterminismAudit}. The trace stays as it is.
+   * Returns a copy that checks determinism with {@link DeterminismAudit}. Every command is also
+   * applied to a copy of the state restored from a snapshot, and the outcomes must match. The trace
+   * is unaffected.
    */
   public Simulation audit() {
     return with(new Extras(extras.capture, true, extras.command, extras.nodes, extras.works));
   }
 
-  /** The same, for plans that another command makes than the one that names the seed. */
+  /** Returns a copy that reports the given shell command as the way to reproduce a run. */
   public Simulation reproducedBy(String command) {
     return with(new Extras(extras.capture, extras.audit, command, extras.nodes, extras.works));
   }
 
-  /** The same with a group of this size, whatever the seed draws. No command runs the same. */
+  /** Returns a copy with a fixed group size. No shell command reproduces such a run. */
   public Simulation nodes(int number) {
     String command = "a test that asks for " + number + " replicas and seed " + seed;
     return with(new Extras(extras.capture, extras.audit, command, number, extras.works));
   }
 
   /**
-   * A simulation that replicates a state machine of one's own, whose clients send bytes.
+   * Returns a simulation of your own state machine, with commands as byte arrays.
    *
-   * @param kind makes an empty one, for each start of a replica
+   * @param kind creates an empty state machine each time a replica starts
    */
   public <M extends StateMachine> MachineSimulation<M, byte[], byte[]> machine(
       Supplier<? extends M> kind) {
@@ -141,10 +144,10 @@ public final class Simulation {
   }
 
   /**
-   * A simulation that replicates a typed state machine of one's own; clients send its commands, and
-   * reports name them as their {@code toString} does.
+   * Returns a simulation of your own typed state machine. Reports format commands with {@code
+   * toString}.
    *
-   * @param kind makes an empty one, for each start of a replica
+   * @param kind creates an empty state machine each time a replica starts
    */
   public <M extends TypedStateMachine<C, R, Q>, C, R, Q> MachineSimulation<M, C, Q> typed(
       Supplier<? extends M> kind) {
@@ -160,7 +163,7 @@ public final class Simulation {
         seed);
   }
 
-  /** The same, replicating something else. */
+  /** Returns a copy with the given workload. */
   Simulation works(Work.Maker other) {
     return with(new Extras(extras.capture, extras.audit, extras.command, extras.nodes, other));
   }
@@ -169,12 +172,12 @@ public final class Simulation {
     return new Simulation(backend, ground, seed, time, faults, other);
   }
 
-  /** Name of the backend. */
+  /** Returns the name of the backend. */
   public String backend() {
     return backend.name();
   }
 
-  /** What will be run. */
+  /** Returns the plan generated from the seed and options. */
   public SimPlan plan() {
     SimPlan plan = Swarm.draw(seed, time.toNanos(), faults, ground, extras.nodes);
     boolean flexible =
@@ -184,7 +187,10 @@ public final class Simulation {
     return flexible ? plan.withQuorum(Swarm.quorum(plan)) : plan;
   }
 
-  /** Throws {@link IllegalArgumentException} if the backend cannot suffer a fault of the plan. */
+  /**
+   * Throws {@link IllegalArgumentException} if the backend does not support the plan's faults or
+   * quorum size.
+   */
   public void check(SimPlan plan) {
     if (plan.quorum() != 0 && !ConfigurableBackend.hasFlexibleQuorums(backend)) {
       throw new IllegalArgumentException(
@@ -200,12 +206,12 @@ public final class Simulation {
     }
   }
 
-  /** Runs it. */
+  /** Runs the simulation. */
   public SimResult run() {
     return run(plan());
   }
 
-  /** Runs a plan that was made from this simulation's, such as a smaller one. */
+  /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
     Work.Maker works = extras.works;
     if (works == null) {
@@ -214,12 +220,12 @@ public final class Simulation {
     return new SimRun(backend, plan, extras.capture, works, reproduce()).run();
   }
 
-  /** Runs with a schedule of one's own instead of a drawn one. */
+  /** Runs the given fault schedule instead of a random one. */
   public SimResult run(List<Fault> schedule) {
     return run(plan().withFaults(schedule));
   }
 
-  /** One line for the shell that runs the same again. */
+  /** Returns a shell command that reproduces this simulation. */
   public String reproduce() {
     if (extras.command != null) {
       return extras.command;

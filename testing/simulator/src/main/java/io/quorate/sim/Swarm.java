@@ -19,26 +19,27 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Draws the plan of a seed: the size of the group, how the machines are, what clients do, and which
- * families of faults strike how often. Many odd mixtures find more than one average one.
+ * Generates a random plan from a seed: the group size, hardware behavior, workload, and the fault
+ * families and their rates. Many unusual combinations find more bugs than one average mix (swarm
+ * testing).
  */
 final class Swarm {
-  /** Virtual time in which a healed group must work again. */
+  /** The virtual time within which a group must recover after the faults end. */
   static final long PROOF_NANOS = 60_000_000_000L;
 
   private static final long MILLI = 1_000_000;
 
   private Swarm() {}
 
-  /** For which protocols a plan is drawn; the mark is what the base of the plan begins with. */
+  /** The kind of protocol that a plan targets. Its mark is the prefix of the plan's base. */
   enum Ground {
-    /** Those that replicate to their members' disks. */
+    /** Protocols that replicate to their members' disks. */
     DISKS(""),
-    /** Those that keep the log in an object store, which then has faults of its own. */
+    /** Protocols that keep the log in an object store, which has its own faults. */
     STORE("store:"),
-    /** Those that also mend damaged entries of their logs from each other. */
+    /** Disk-based protocols that also repair corrupt log entries from peers. */
     REPAIRED("repaired:"),
-    /** All of them alike: what befalls everybody, and clients as patient as a store wants them. */
+    /** Any protocol: only common faults, with client timeouts long enough for an object store. */
     ALL("all:");
 
     private final String mark;
@@ -70,19 +71,19 @@ final class Swarm {
   }
 
   /**
-   * The plan of a seed.
+   * Generates the plan for a seed.
    *
-   * @param faults {@code swarm}: some families, as drawn; {@code none}; or families joined by
-   *     commas, which may include {@code swarm}
+   * @param faults {@code swarm} for random families, {@code none}, or a comma-separated list of
+   *     families that may include {@code swarm}
    */
   static SimPlan draw(long seed, long timeNanos, String faults, Ground ground) {
     return draw(seed, timeNanos, faults, ground, 0);
   }
 
   /**
-   * The plan of a seed, for a group of another size than it draws.
+   * Generates the plan for a seed with the given group size.
    *
-   * @param size 0: as drawn
+   * @param size the number of replicas, or 0 for a random number
    */
   static SimPlan draw(long seed, long timeNanos, String faults, Ground ground, int size) {
     checkFaults(faults, ground);
@@ -142,13 +143,13 @@ final class Swarm {
     return random.chance(0.7) ? majority - 1 : majority + 1;
   }
 
-  /** The plan of a seed, from {@link SimPlan#base()}. */
+  /** Regenerates a plan from its seed and {@link SimPlan#base()}. */
   static SimPlan drawAgain(long seed, long timeNanos, String base) {
     Ground ground = Ground.of(base);
     return draw(seed, timeNanos, ground.faults(base), ground);
   }
 
-  /** Refuses a base that cannot be drawn. */
+  /** Rejects a base with an unknown fault family. */
   static void checkNames(String base) {
     Ground ground = Ground.of(base);
     checkFaults(ground.faults(base), ground);
@@ -226,8 +227,8 @@ final class Swarm {
   }
 
   /**
-   * Clients that give up an attempt before a store of this kind can have answered it would ask ever
-   * more often, and the group would do nothing but repeat.
+   * Raises client timeouts to suit the store's latency. Otherwise clients would time out before any
+   * response, and their retries would saturate the group.
    */
   private static WorkloadOptions patient(WorkloadOptions drawn, StoreOptions store) {
     ClientOptions client = drawn.client();
@@ -244,13 +245,13 @@ final class Swarm {
             client.windowMax()));
   }
 
-  /** Damage that nobody reads is found by a scrub alone; half of the groups have none. */
+  /** Enables scrubbing in half of the runs. Only a scrub finds corruption in unread entries. */
   private static RuntimeLimits scrubbed(RuntimeLimits drawn, SimRandom random) {
     long every = random.logBetween(200 * MILLI, 10_000 * MILLI);
     return random.chance(0.5) ? drawn.withScrubEvery(Duration.ofNanos(every)) : drawn;
   }
 
-  /** Room for as many commands in a slot as clients have for the time that a slot takes. */
+  /** Raises the batch limits to fit the commands that arrive while one slot is being written. */
   private static RuntimeLimits roomy(RuntimeLimits drawn) {
     return new RuntimeLimits(
         drawn.commandBytesMax(),

@@ -1,6 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** API: Deterministic world, checkers and contract suites: the test kit. */
+/**
+ * API: Deterministic simulation, the entry point of the test kit.
+ *
+ * <p>Starting point: {@link io.quorate.sim.Simulation}.
+ */
 @NullMarked
 package io.quorate.sim;
 

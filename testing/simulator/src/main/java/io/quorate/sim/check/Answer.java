@@ -5,9 +5,9 @@ package io.quorate.sim.check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client was told.
+ * The response that a client received.
  *
- * @param value null for "there is none", or where a function has nothing to tell
+ * @param value the value, or null if it is absent or the function returns nothing
  */
 public record Answer(@Nullable String value) {
   /** An answer without a value. */

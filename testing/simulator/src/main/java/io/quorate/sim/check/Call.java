@@ -5,15 +5,15 @@ package io.quorate.sim.check;
 import java.util.List;
 
 /**
- * What a client asked for.
+ * A client's request.
  *
- * @param function what to do, such as {@code "put"}; the models say which they know
- * @param key what it concerns; calls on different keys do not influence each other
- * @param arguments in the order that the model states
+ * @param function the operation name, such as {@code "put"}; each model lists those it supports
+ * @param key the target key; calls on different keys are independent
+ * @param arguments the arguments, in the order that the model specifies
  */
 public record Call(String function, String key, List<String> arguments) {
 
-  /** Freezes the arguments. */
+  /** Makes an immutable copy of the arguments. */
   public Call {
     arguments = List.copyOf(arguments);
   }
@@ -23,12 +23,12 @@ public record Call(String function, String key, List<String> arguments) {
     return new Call(function, key, List.of(arguments));
   }
 
-  /** The argument at this place, from 0. */
+  /** Returns the argument at a zero-based position. */
   public String argument(int place) {
     return arguments.get(place);
   }
 
-  /** The call without its key, for people. */
+  /** Formats this call without its key. */
   public String text() {
     return arguments.isEmpty() ? function : function + " " + String.join(" ", arguments);
   }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares what clients were told with what the log did: each command took effect at most once; one
- * that was acknowledged did, at the index that its client was told; one that was surely refused did
- * not.
+ * Checks client outcomes against the log. Every command must be applied at most once. An
+ * acknowledged command must be applied at the index reported to its client, and a rejected command
+ * must not be applied.
  */
 public final class ExactlyOnce {
   private static final String PROPERTY = "exactly once";
@@ -17,9 +17,9 @@ public final class ExactlyOnce {
   private ExactlyOnce() {}
 
   /**
-   * Checks all commands of sessions.
+   * Checks all session commands.
    *
-   * @param effects of all commands applied, on one replica that has applied everything
+   * @param effects all applied commands, taken from a fully caught-up replica
    */
   public static Verdict check(History history, List<Effect> effects) {
     Map<Integer, Long> indexOf = new HashMap<>();

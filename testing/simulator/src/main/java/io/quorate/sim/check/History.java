@@ -16,11 +16,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clients of a run did and were told, in the order in which it happened. Safe for several
- * threads: record a call before it is made and its end after it was seen, and the order is one that
- * an outside observer could have noted. An operation whose end is never recorded is indeterminate.
+ * The invocations and completions of client operations, in real-time order.
  *
- * <p>Stored as columns: millions of operations fit in memory.
+ * <p>This class is thread-safe. Record each invocation before sending it and each completion after
+ * receiving it, so that the order is one an external observer could have seen. An operation with no
+ * recorded completion is indeterminate.
+ *
+ * <p>Storage is columnar, so millions of operations fit in memory.
  */
 public final class History {
   private static final byte OPEN = 0;
@@ -41,12 +43,12 @@ public final class History {
   private int[] events = new int[2048];
   private int eventCount;
 
-  /** Records the call of a command, before it is made; returns the operation's id. */
+  /** Records the invocation of a command and returns its id. Call this before sending it. */
   public int call(int client, Call call, long nowNanos) {
     return call(client, call, null, nowNanos);
   }
 
-  /** Records a call, before it is made; {@code consistency} is null for commands. */
+  /** Records an invocation and returns its id. For commands, {@code consistency} is null. */
   public synchronized int call(
       int client, Call call, @Nullable ReadConsistency consistency, long nowNanos) {
     int id = calls.size();
@@ -66,29 +68,29 @@ public final class History {
   }
 
   /**
-   * Records an answer, after it was seen.
+   * Records a successful completion. Call this after receiving the response.
    *
-   * @param value what the model expects as the answer
-   * @param index of the command, or of the state that a read saw; 0 if it was not told
+   * @param value the response, in the form that the model expects
+   * @param index the index of the command, or of the state that a read saw; 0 if unknown
    */
   public synchronized void ok(int id, @Nullable String value, long index, long nowNanos) {
     end(id, OK, Answer.of(value), nowNanos);
     indexes[id] = index;
   }
 
-  /** Records that the operation surely took no effect. */
+  /** Records that the operation definitely had no effect. */
   public synchronized void fail(int id, String why, long nowNanos) {
     end(id, FAIL, why, nowNanos);
   }
 
-  /** Records that the client stopped waiting, and knows nothing. */
+  /** Records that the client stopped waiting and the outcome is unknown. */
   public synchronized void info(int id, String why, long nowNanos) {
     end(id, INFO, why, nowNanos);
   }
 
   /**
-   * Notes where in the log an indeterminate command took effect, for those who know the log. A hint
-   * that saves a search; what it claims is checked, never believed.
+   * Records the log index at which an indeterminate command was applied. The hint can avoid a
+   * search, but the checker verifies it rather than trusting it.
    */
   public synchronized void hint(int id, long index) {
     if (outcomeOf(id) == Outcome.INFO) {
@@ -96,12 +98,12 @@ public final class History {
     }
   }
 
-  /** Number of operations. */
+  /** Returns the number of operations. */
   public synchronized int size() {
     return calls.size();
   }
 
-  /** Number of operations that ended so; open ones count as {@link Outcome#INFO}. */
+  /** Counts the operations with an outcome. Incomplete ones count as {@link Outcome#INFO}. */
   public synchronized int count(Outcome outcome) {
     int count = 0;
     for (int id = 0; id < calls.size(); id++) {
@@ -112,7 +114,7 @@ public final class History {
     return count;
   }
 
-  /** The operation with this id. */
+  /** Returns the operation with the given id. */
   public synchronized Operation operation(int id) {
     Outcome outcome = outcomeOf(id);
     Object end = ends.get(id);
@@ -131,7 +133,7 @@ public final class History {
         end instanceof String why ? why : "");
   }
 
-  /** All operations, in the order of their calls. */
+  /** Returns all operations in invocation order. */
   public List<Operation> operations() {
     List<Operation> all = new ArrayList<>(size());
     for (int id = 0; id < size(); id++) {
@@ -140,7 +142,7 @@ public final class History {
     return all;
   }
 
-  /** The first {@code events} calls and ends of this history: what was known then. */
+  /** Returns a history of only the first {@code events} invocations and completions. */
   public synchronized History prefix(int events) {
     History prefix = new History();
     for (int at = 0; at < Math.min(events, eventCount); at++) {
@@ -149,12 +151,12 @@ public final class History {
     return prefix;
   }
 
-  /** Number of calls and ends. */
+  /** Returns the number of invocations and completions. */
   public synchronized int eventCount() {
     return eventCount;
   }
 
-  /** The event at a position: twice the operation's id, plus one if it is an end. */
+  /** Returns the event at a position: twice the operation's id, plus one for a completion. */
   synchronized int event(int position) {
     return events[position];
   }

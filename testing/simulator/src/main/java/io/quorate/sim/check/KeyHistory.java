@@ -10,10 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations on one key and the order of their calls and ends.
+ * The history of one key.
  *
- * @param operations those that may have taken effect, in the order of their calls
- * @param events twice the place in {@code operations}, plus one for an end
+ * @param operations the operations that may have taken effect, in invocation order
+ * @param events the events in order, each twice the position in {@code operations}, plus one for a
+ *     completion
  */
 record KeyHistory(List<Operation> operations, int[] events) {
 
@@ -21,7 +22,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
   record Prepared<S>(
       WglSearch search, Transitions<S> steps, int[] places, @Nullable Periods periods) {
 
-    /** The operations that the search knows by these numbers. */
+    /** Maps the search's operation numbers to operations. */
     List<Operation> operations(KeyHistory history, int[] numbers) {
       return Arrays.stream(numbers).mapToObj(n -> history.operations().get(places[n])).toList();
     }
@@ -30,8 +31,9 @@ record KeyHistory(List<Operation> operations, int[] events) {
   /**
    * Prepares a search.
    *
-   * @param eventCount how many events are known; what ends later is indeterminate
-   * @param leftOut places of operations to leave out
+   * @param eventCount the number of events to include; operations that complete later are
+   *     indeterminate
+   * @param leftOut the positions of operations to omit
    */
   <S> Prepared<S> prepare(Model<S> model, int eventCount, BitSet leftOut) {
     BitSet ended = new BitSet(operations.size());
@@ -76,8 +78,8 @@ record KeyHistory(List<Operation> operations, int[] events) {
   }
 
   /**
-   * Whether the log itself is an order that explains all answers, going by the indexes that clients
-   * were told: proof enough, and found without a search.
+   * Returns true if the order of the reported log indexes is a valid linearization, which makes a
+   * search unnecessary.
    */
   <S> boolean isExplainedByIndexes(Model<S> model) {
     List<Operation> order = new ArrayList<>(operations.size());
@@ -92,7 +94,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
         order.add(operation);
       }
     }
-    // A read comes after the command at its index; reads of one state by their calls.
+    // A read follows the command at its index. Reads at the same index are in invocation order.
     order.sort(
         Comparator.comparingLong(Operation::index)
             .thenComparing(operation -> model.isRead(operation.call(), null))
@@ -110,7 +112,10 @@ record KeyHistory(List<Operation> operations, int[] events) {
     return true;
   }
 
-  /** By log index where all commands were told one, else by period; what is open comes last. */
+  /**
+   * Ranks by log index if all completed commands have one, otherwise by period. Indeterminate
+   * operations without a hint come last.
+   */
   private int[] ranks(
       Model<?> model, int[] places, @Nullable Answer[] answers, @Nullable Periods periods) {
     boolean commandsIndexed = true;
@@ -152,7 +157,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
     return ranks;
   }
 
-  /** Numbers in ascending order of their hints, then of their ends. */
+  /** Returns the operation numbers sorted by hint, then by completion. */
   private static int[] sortedBy(long[] hints, long[] ends) {
     Integer[] boxed = new Integer[hints.length];
     Arrays.setAll(boxed, i -> i);

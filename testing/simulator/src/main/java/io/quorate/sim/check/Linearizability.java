@@ -14,25 +14,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a history could have come from one copy that does one thing at a time, each
- * between its call and its end. Keys are decided one by one, which is enough (linearizability is
- * local). Reads that may be stale take no part; see {@link StaleReads}.
+ * Checks that a history is linearizable: each operation appears to take effect atomically, between
+ * its invocation and its completion. Linearizability is a local property, so each key is checked
+ * separately. Reads that may be stale are excluded; see {@link StaleReads}.
  */
 public final class Linearizability {
   private static final String PROPERTY = "linearizability";
   private static final int SHRINK_OPERATIONS_MAX = 2000;
   private static final int SHRINK_RUNS_MAX = 400;
 
-  /** Steps that each key gets before any gets more. */
+  /** The search budget per key in the first round. */
   private static final long FIRST_STEPS = 10_000;
 
   private Linearizability() {}
 
   /**
-   * How long to search; whatever is reached first ends the search undecided.
+   * Limits on the search. Reaching either one makes the verdict undecided.
    *
-   * @param stepsPerKey the same on every machine: simulations set only this one
-   * @param time for the whole history
+   * @param stepsPerKey the step limit per key; simulations set only this, because it is
+   *     machine-independent
+   * @param time the time limit for the whole history
    */
   public record Limits(long stepsPerKey, Duration time) {
     /** Four million steps per key, ten minutes. */
@@ -45,16 +46,17 @@ public final class Linearizability {
   }
 
   /**
-   * Checks all keys and stops at the first that fails.
+   * Checks all keys, stopping at the first violation.
    *
-   * @return {@link Verdict.Violated} with a picture of the smallest failing window if one key
-   *     fails; else {@link Verdict.Undecided} if a limit was reached on some key
+   * @return {@link Verdict.Violated} with a diagram of the smallest failing window if a key fails;
+   *     otherwise {@link Verdict.Undecided} if any key reached a limit; otherwise {@link
+   *     Verdict.Passed}
    */
   public static Verdict check(History history, Model<?> model, Limits limits) {
     return check(history, model, limits, true);
   }
 
-  /** The same, on request without a quick look at indexes and at the periods of values. */
+  /** Checks all keys. {@code quickLook} enables the fast paths that use indexes and periods. */
   static <S> Verdict check(History history, Model<S> model, Limits limits, boolean quickLook) {
     long deadlineNanos = System.nanoTime() + limits.time().toNanos();
     List<KeyHistory> keys = byKey(history);
@@ -80,8 +82,8 @@ public final class Linearizability {
         case NOTHING_WITHIN_LIMITS -> open.add(new Open<>(key, prepared));
       }
     }
-    // One key that fails is enough, and the one that shows it soonest need not be the first: all
-    // get the same number of steps before any gets more.
+    // One failing key is enough, and a later key may fail faster than the first. Raise the budget
+    // of all keys in rounds.
     for (long budget = FIRST_STEPS; budget < limits.stepsPerKey() && !open.isEmpty(); ) {
       budget = Math.min(budget * 4, limits.stepsPerKey());
       for (Iterator<Open<S>> each = open.iterator(); each.hasNext(); ) {
@@ -187,9 +189,9 @@ public final class Linearizability {
   }
 
   /**
-   * Shrinks a failing key to its shortest failing beginning, then leaves out what it can. Ends with
-   * the smallest part known to fail when the time is over, or when all its searches together have
-   * taken as many steps as one may.
+   * Shrinks a failing key's history to its shortest failing prefix, then removes unneeded reads. At
+   * the deadline, or when all searches together reach the per-key step limit, reports the smallest
+   * failing history so far.
    */
   private static <S> Verdict violated(
       KeyHistory key, Model<S> model, Prepared<S> failed, Limits limits, long deadlineNanos) {
@@ -229,7 +231,7 @@ public final class Linearizability {
       }
     }
 
-    /** Reads can go without making the rest wrong; a write cannot, it may explain something. */
+    /** Removes reads only. Removing a write could create a violation, since reads depend on it. */
     void leaveOutReads() {
       if (key.operations().size() > SHRINK_OPERATIONS_MAX) {
         return;
@@ -253,7 +255,7 @@ public final class Linearizability {
       return stepsLeft <= 0 || System.nanoTime() - deadlineNanos > 0;
     }
 
-    /** Whether a smaller part surely fails, too; it is then the smallest. */
+    /** Returns true if a smaller history definitely fails, and keeps it as the smallest. */
     private boolean fails(int events, BitSet without) {
       Prepared<S> part = key.prepare(model, events, without);
       WglSearch.Found found = part.search().run(stepsLeft, deadlineNanos);

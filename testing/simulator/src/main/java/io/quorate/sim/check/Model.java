@@ -5,53 +5,52 @@ package io.quorate.sim.check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one key does when asked one thing at a time: the truth that concurrent histories are
- * compared with. Pure; states are immutable values with {@code equals} and {@code hashCode}.
+ * The sequential specification of one key, against which concurrent histories are checked. Methods
+ * must be pure. States must be immutable and implement {@code equals} and {@code hashCode}.
  *
- * @param <S> state of one key
+ * @param <S> the state of one key
  */
 public interface Model<S> {
 
-  /** For people. */
+  /** Returns the model's display name. */
   String title();
 
-  /** The state of a key that was never touched. */
+  /** Returns the initial state of a key. */
   S initial();
 
   /**
-   * The state after a call.
+   * Returns the state after a call.
    *
-   * @param answer what the client was told; null if it was told nothing: then every answer is
-   *     possible
-   * @return null if in this state the call cannot be answered so
+   * @param answer the response, or null if it is unknown, in which case any response is allowed
+   * @return the next state, or null if the response is impossible in this state
    */
   @Nullable S step(S state, Call call, @Nullable Answer answer);
 
   /**
-   * Whether a call that was answered so never changes a state, whichever it is: reads, and what was
-   * refused.
+   * Returns true if a call with this response leaves every state unchanged, as reads and rejected
+   * updates do.
    *
-   * @param answer null if the client was told nothing
+   * @param answer the response, or null if it is unknown
    */
   boolean isRead(Call call, @Nullable Answer answer);
 
-  /** The value of a key that was never touched, as {@link #touch} names it; null if it has none. */
+  /** Returns the initial value in the form that {@link #touch} uses, or null if there is none. */
   default @Nullable String initialValue() {
     return null;
   }
 
   /**
-   * What a call tells about values, for a quick look before the search; null if it may write a
-   * value that cannot be told, or if states are not values.
+   * Returns the values that a call reads and writes, for a fast check before the search. Returns
+   * null if the call may write an unknown value, or if states are not single values.
    *
-   * @param answer null if the client was told nothing: then what the call would leave if it took
-   *     effect
+   * @param answer the response, or null if it is unknown; then report what the call would write if
+   *     it took effect
    */
   default @Nullable Touch touch(Call call, @Nullable Answer answer) {
     return null;
   }
 
-  /** A state, for people. */
+  /** Formats a state for reports. */
   default String describe(S state) {
     return String.valueOf(state);
   }

@@ -18,12 +18,12 @@ public final class Models {
   private Models() {}
 
   /**
-   * Key-value pairs.
+   * Returns a model of a key-value store. Its operations and responses are:
    *
    * <ul>
-   *   <li>{@code put k v}: any answer
+   *   <li>{@code put k v}: any response
    *   <li>{@code get k}: the value, or none
-   *   <li>{@code delete k}: "true" if there was a value, "false" if not, or none if not told
+   *   <li>{@code delete k}: "true" if there was a value, "false" if not, or none if not reported
    *   <li>{@code cas k expected v}: "true" or "false"; an absent key never matches
    *   <li>{@code create k v}: puts if absent; "true" or "false"
    *   <li>{@code incr k n}: the new value; an absent key counts as 0; "error" and no change if the
@@ -35,29 +35,37 @@ public final class Models {
   }
 
   /**
-   * A register: {@code read}, {@code write v}, {@code cas expected v}; begins with {@code value}.
+   * Returns a model of a register with the given initial value. It supports {@code read}, {@code
+   * write v} and {@code cas expected v}.
    */
   public static Model<String> register(String value) {
     return new Register(value);
   }
 
-  /** A counter from 0: {@code add n} answers the new value or nothing, {@code read} the value. */
+  /**
+   * Returns a model of a counter that starts at 0. The operation {@code add n} returns the new
+   * value or nothing, and {@code read} returns the value.
+   */
   public static Model<Long> counter() {
     return Counter.INSTANCE;
   }
 
   /**
-   * A list: {@code append v} answers the new length or nothing, {@code read} the elements,
-   * separated by blanks.
+   * Returns a model of an append-only list. The operation {@code append v} returns the new length
+   * or nothing, and {@code read} returns the elements separated by spaces.
    */
   public static Model<List<String>> listAppend() {
     return ListAppend.INSTANCE;
   }
 
   /**
-   * A lock with fencing tokens: {@code acquire owner} answers a token above all earlier ones, or
-   * "held"; {@code release owner} answers "true", or "false" if the owner does not hold it; {@code
-   * holder} answers the owner or none.
+   * Returns a model of a lock with fencing tokens. Its operations and responses are:
+   *
+   * <ul>
+   *   <li>{@code acquire owner}: a token higher than all earlier ones, or "held"
+   *   <li>{@code release owner}: "true", or "false" if the owner does not hold the lock
+   *   <li>{@code holder}: the owner, or none
+   * </ul>
    */
   public static Model<LockState> lock() {
     return Lock.INSTANCE;
@@ -81,7 +89,10 @@ public final class Models {
    */
   public record LockState(Optional<String> holder, long token) {}
 
-  /** A first-in first-out queue: {@code push v} any answer, {@code pop} the first, or none. */
+  /**
+   * Returns a model of a FIFO queue. The operation {@code push v} may return anything, and {@code
+   * pop} returns the first element or none.
+   */
   public static Model<List<String>> queue() {
     return Queue.INSTANCE;
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Events of a history as lines of JSON; reads the flat objects that it writes. */
+/** Writes history events as newline-delimited JSON, and parses only that format. */
 final class NdJson {
   private final String line;
   private int at;

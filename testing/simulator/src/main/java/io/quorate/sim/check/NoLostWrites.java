@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** Asks the final state for every acknowledged command; for state machines that remember them. */
+/**
+ * Checks that the state contains every acknowledged command. The state machine must record the
+ * commands that it applies.
+ */
 public final class NoLostWrites {
   private static final String PROPERTY = "no acknowledged write is lost";
   private static final int SHOWN_MAX = 20;

@@ -6,19 +6,20 @@ import io.quorate.api.ReadConsistency;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a history.
+ * One operation in a history.
  *
- * @param id ordinal of its call, from 0
- * @param client who called; a session, where sessions are in use
- * @param consistency how fresh a read was asked to be; null for commands
- * @param calledAt position of the call among all events of the history
- * @param endedAt position of the end; {@link Long#MAX_VALUE} if it is open for ever
- * @param calledNanos time of the call
- * @param endedNanos time when the client stopped waiting; {@link Long#MAX_VALUE} if it never did
- * @param answer what the client was told; null unless the outcome is {@link Outcome#OK}
- * @param index index in the log of the command, or of the state that a read saw; 0 if not told. Of
- *     an indeterminate command: a hint of {@link History#hint}
- * @param why for people: why it failed or is indeterminate; empty otherwise
+ * @param id the position in invocation order, starting at 0
+ * @param client the calling client, or its session if sessions are used
+ * @param consistency the consistency level of a read; null for commands
+ * @param calledAt the position of the invocation among all events
+ * @param endedAt the position of the completion; {@link Long#MAX_VALUE} if indeterminate
+ * @param calledNanos the time of the invocation
+ * @param endedNanos the time when the client stopped waiting; {@link Long#MAX_VALUE} if it never
+ *     did
+ * @param answer the response; null unless the outcome is {@link Outcome#OK}
+ * @param index the log index of the command, or of the state that a read saw; 0 if unknown. For an
+ *     indeterminate command it comes from {@link History#hint}
+ * @param why the reason why the operation failed or is indeterminate; otherwise empty
  */
 public record Operation(
     int id,
@@ -34,7 +35,7 @@ public record Operation(
     long index,
     String why) {
 
-  /** Whether it may be served from the past: such reads have checks of their own. */
+  /** Returns true for bounded and local reads, which may be stale and are checked separately. */
   public boolean mayBeStale() {
     return consistency instanceof ReadConsistency.Bounded
         || consistency instanceof ReadConsistency.Local;

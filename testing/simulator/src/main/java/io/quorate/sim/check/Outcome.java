@@ -4,10 +4,10 @@ package io.quorate.sim.check;
 
 /** How an operation ended, as far as its client knows. */
 public enum Outcome {
-  /** It took effect once between its call and its end, and was answered. */
+  /** The operation took effect once, between its invocation and its response. */
   OK,
-  /** It surely took no effect, and never will. */
+  /** The operation had no effect and never will. */
   FAIL,
-  /** Nobody knows: it may have taken effect, may take effect at any later time, or never. */
+  /** The outcome is unknown. The operation may have taken effect, may do so later, or never. */
   INFO
 }

@@ -13,18 +13,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The periods during which a key had one value, where each value is written by one operation only
- * (after Gibbons and Korach). All who wrote or saw a value touch its period, and periods do not
- * overlap: if somebody of A ended before somebody of B called, A comes before B. Two periods that
- * must each come before the other show at once that no order exists; otherwise the order of the
- * periods is a good one to try.
+ * The periods during which a key held each value, for values with a single writer (after Gibbons
+ * and Korach).
+ *
+ * <p>Every operation that writes or reads a value overlaps that value's period, and periods are
+ * disjoint. If an operation of period A completes before one of period B is invoked, A precedes B.
+ * Two periods that must each precede the other prove that no linearization exists. Otherwise, the
+ * order of the periods is a good heuristic for the search.
  */
 final class Periods {
   /**
-   * Two periods, each of which must come before the other.
+   * Two periods that must each precede the other.
    *
-   * @param reasons why one must come before the other, then why it must not
-   * @param window the operations that show it, and who wrote the values
+   * @param reasons the explanation of both orderings
+   * @param window the conflicting operations and the writers of both values
    */
   record Conflict(String value, String otherValue, String reasons, List<Operation> window) {
     String text() {
@@ -79,10 +81,10 @@ final class Periods {
   private Periods() {}
 
   /**
-   * Finds the periods of a key.
+   * Computes the periods of a key.
    *
-   * @param answers what each operation was told, by its place; null where it is indeterminate
-   * @return null if the values of this key cannot be told apart
+   * @param answers each operation's response, by position; null if it is indeterminate
+   * @return the periods, or null if the model cannot identify the values
    */
   static @Nullable Periods of(
       Model<?> model, List<Operation> operations, @Nullable Answer[] answers) {
@@ -109,7 +111,7 @@ final class Periods {
     return periods;
   }
 
-  /** An operation that saw a value which nobody can have written. */
+  /** Returns an operation that read a value that was never written, or null. */
   @Nullable Operation unwritten() {
     return unwritten;
   }
@@ -119,7 +121,7 @@ final class Periods {
     return conflict;
   }
 
-  /** The least log index that a member of the operation's period was told; far away if none was. */
+  /** Returns the lowest index reported in an operation's period, or {@code Long.MAX_VALUE}. */
   long leastIndex(int place) {
     Period period = periodOf.get(place);
     return period == null ? Long.MAX_VALUE : period.leastIndex;
@@ -131,7 +133,7 @@ final class Periods {
     return period != null && operation.equals(period.writer);
   }
 
-  /** Where in the order of events an operation seems to belong. */
+  /** Estimates an operation's linearization point, as a position among the events. */
   long hint(int place, long endedAt) {
     Period period = periodOf.get(place);
     return period == null ? endedAt : position(period);
@@ -184,7 +186,7 @@ final class Periods {
     }
   }
 
-  /** Forward periods must be disjoint, and none may hold a backward one. */
+  /** Checks that forward periods are disjoint and that none contains a backward period. */
   private void order() {
     List<Period> forward = new ArrayList<>();
     for (Period period : periods) {

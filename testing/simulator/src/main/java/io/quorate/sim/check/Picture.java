@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A failing window as text: one column per client, time downwards.
+ * A text diagram of a violation, with one column per client and time running down.
  *
- * @param placed the last operations of the longest order that exists
- * @param waiting operations that no order could go on with
- * @param placedCount length of that order
- * @param state the state behind it
- * @param last the operation whose end makes the history wrong
+ * @param placed the last operations of the longest partial linearization
+ * @param waiting the operations that could not extend it
+ * @param placedCount the length of that linearization
+ * @param state the state after it
+ * @param last the operation whose completion makes the history non-linearizable
  */
 record Picture(
     String key,
@@ -30,7 +30,7 @@ record Picture(
 
   private record Mark(long at, Operation operation, boolean isEnd) {}
 
-  /** All operations of the picture, in the order of their calls. */
+  /** Returns all operations in the diagram, in invocation order. */
   List<Operation> window() {
     List<Operation> all = new ArrayList<>(placed);
     all.addAll(waiting);
@@ -58,10 +58,10 @@ record Picture(
   }
 
   /**
-   * One column per client, time downwards.
+   * Draws one column per client, with time running down.
    *
-   * @param until ends after this event are not drawn: they may as well never have come
-   * @param marked operations to point at
+   * @param until completions after this event are irrelevant and omitted
+   * @param marked the operations to highlight
    */
   static String table(List<Operation> window, long until, List<Operation> marked) {
     StringBuilder out = new StringBuilder();

@@ -3,15 +3,15 @@
 package io.quorate.sim.check;
 
 /**
- * Configurations that a search has visited, each by 128 bits: a set of operations as the exclusive
- * or of one random number per operation and half, mixed with the state. Two of a billion
- * configurations coincide with a probability below 1e-20.
+ * The configurations that a search has visited, stored as 128-bit hashes. Each half is the XOR of
+ * one random number per linearized operation, mixed with the state. Among a billion configurations,
+ * the probability of a collision is below 1e-20.
  */
 final class SeenSet {
   private long[] slots = new long[128];
   private int size;
 
-  /** Adds a configuration; false if it was there. */
+  /** Adds a configuration. Returns false if it was already present. */
   boolean add(long first, long second) {
     // Two zeros mark an empty slot.
     long a = first == 0 && second == 0 ? 1 : first;

@@ -9,41 +9,43 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client never sees an index go back: what it was told before it called bounds what it is told
- * then, and a command comes strictly after it. A local read keeps to the index that it asked for.
+ * Checks that the indexes seen by each client never decrease. A read must see at least the highest
+ * index that the client received before invoking it, and a command must get a higher one. A local
+ * read must also see at least its requested index.
  *
- * <p>With {@link Tokens#ALWAYS}, holds for clients that pass the index of their last answer to
- * local reads, and that make no bounded reads.
+ * <p>{@link Tokens#ALWAYS} assumes that clients pass their latest index to local reads and make no
+ * bounded reads.
  */
 public final class SessionMonotonic {
   private static final String PROPERTY = "session order";
 
-  /** What clients pass to local reads. */
+  /** How clients choose the minimum index of local reads. */
   public enum Tokens {
-    /** The highest index that they were told, always; so reads that go back are wrong. */
+    /** Clients always pass the highest index received, so any older read is a violation. */
     ALWAYS,
 
     /**
-     * What each of them likes: a local read is held to the index that it asked for, a bounded read
-     * to none. What either saw still binds the commands and linearizable reads behind it.
+     * Clients pass any index. A local read must meet only that index, and a bounded read has no
+     * minimum. The index that either returns is still a lower bound for later commands and
+     * linearizable reads.
      */
     AS_PASSED,
 
     /**
-     * As before, but what bounded and local reads saw binds nobody: for groups in which a follower
-     * may know more than its leader.
+     * Like {@link #AS_PASSED}, but bounded and local reads do not constrain later operations. Use
+     * this if a follower can be ahead of its leader.
      */
     UNBINDING
   }
 
   private SessionMonotonic() {}
 
-  /** Checks all operations that were told an index, with {@link Tokens#ALWAYS}. */
+  /** Checks all operations that returned an index, with {@link Tokens#ALWAYS}. */
   public static Verdict check(History history) {
     return check(history, Tokens.ALWAYS);
   }
 
-  /** Checks all operations that were told an index. */
+  /** Checks all operations that returned an index. */
   public static Verdict check(History history, Tokens tokens) {
     Map<Integer, Operation> newest = new HashMap<>();
     @Nullable Operation[] floors = new @Nullable Operation[history.size()];

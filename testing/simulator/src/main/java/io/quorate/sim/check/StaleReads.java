@@ -13,14 +13,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks reads of every freshness, and answers of commands, against the log. An answer must be what
- * the log gives at the index that came with it, so each read sees a prefix of the log; and the
- * prefix must be long enough:
+ * Checks command results, and reads at every consistency level, against the log. Each response must
+ * match the state at its reported index, so every read sees a prefix of the log. That prefix must
+ * include:
  *
  * <ul>
- *   <li>linearizable and lease: all that any client was told before the call
- *   <li>bounded: all that any client was told a bound before the call
- *   <li>local: the index that was asked for
+ *   <li>for linearizable and lease reads, every index that any client received before the
+ *       invocation
+ *   <li>for bounded reads, every index that any client received at least the staleness bound before
+ *       the invocation
+ *   <li>for local reads, the requested index
  * </ul>
  */
 public final class StaleReads {
@@ -29,10 +31,10 @@ public final class StaleReads {
   private StaleReads() {}
 
   /**
-   * Checks all operations that were told an index.
+   * Checks all operations that returned an index.
    *
-   * @param effects of all commands applied, with those of indeterminate operations
-   * @param slackNanos by how much clocks may differ that measure a bound
+   * @param effects all applied commands, including indeterminate ones
+   * @param slackNanos the clock error to tolerate in staleness bounds
    */
   public static <S> Verdict check(
       History history, Model<S> model, List<Effect> effects, long slackNanos) {
@@ -40,10 +42,10 @@ public final class StaleReads {
   }
 
   /**
-   * Checks all operations that were told an index.
+   * Checks all operations that returned an index.
    *
-   * @param shownIsKnown whether what a bounded or local read has shown counts as told; otherwise
-   *     only what was acknowledged, or shown by a linearizable or lease read
+   * @param shownIsKnown whether indexes from bounded and local reads constrain later reads; if
+   *     false, only those from commands, linearizable reads and lease reads do
    */
   public static <S> Verdict check(
       History history,
@@ -88,7 +90,7 @@ public final class StaleReads {
     return new Verdict.Passed(PROPERTY, checked, states.size(), 0);
   }
 
-  /** The state that the commands below an index leave. */
+  /** Returns the state just before the given index. */
   private static <S> S at(@Nullable TreeMap<Long, S> states, long index, Model<S> model) {
     Map.Entry<Long, S> entry = states == null ? null : states.lowerEntry(index);
     return entry == null ? model.initial() : entry.getValue();
@@ -109,7 +111,7 @@ public final class StaleReads {
     return new Verdict.Violated(PROPERTY, List.of(operation), PROPERTY + ": " + operation + what);
   }
 
-  /** The highest index that any client had been told at an instant. */
+  /** The highest index that any client had received, at each point in time. */
   private static final class Told {
     private final long[] events;
     private final long[] nanos;

@@ -5,12 +5,12 @@ package io.quorate.sim.check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operation tells about the value of its key, where a state is one value.
+ * The values that an operation reads and writes, for models whose state is a single value.
  *
- * @param sees the value before it, if that is certain; null otherwise
- * @param leaves the value after it, if it is the one who wrote it; null if it writes nothing
+ * @param sees the value before the operation, or null if unknown
+ * @param leaves the value that it writes, or null if it writes nothing
  */
 public record Touch(@Nullable String sees, @Nullable String leaves) {
-  /** Tells nothing, and writes nothing. */
+  /** An operation that neither reveals nor writes a value. */
   public static final Touch NOTHING = new Touch(null, null);
 }

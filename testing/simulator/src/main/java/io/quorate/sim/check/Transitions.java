@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model as a table over small numbers: each distinct state and each distinct (call, answer) gets
- * one, and a step that was asked once is not asked of the model again.
+ * A memoized transition table for a model. Each distinct state and each distinct (call, answer)
+ * pair is assigned a small integer.
  */
 final class Transitions<S> {
-  /** There is no such step. */
+  /** Marks a transition that the model does not allow. */
   static final int IMPOSSIBLE = -1;
 
   private static final long EMPTY = -1;
@@ -38,7 +38,7 @@ final class Transitions<S> {
     number(model.initial());
   }
 
-  /** The number of a call and its answer; null stands for an unknown one. */
+  /** Returns the symbol for a call and its answer, which is null if unknown. */
   int symbol(Call call, @Nullable Answer answer) {
     Symbol symbol = new Symbol(call, answer);
     Integer known = symbolNumbers.get(symbol);
@@ -56,7 +56,6 @@ final class Transitions<S> {
     return reads.get(symbol);
   }
 
-  /** How many symbols there are. */
   int symbolCount() {
     return symbols.size();
   }
@@ -83,7 +82,7 @@ final class Transitions<S> {
     return target;
   }
 
-  /** A state, for people. */
+  /** Formats a state for reports. */
   String describe(int state) {
     return model.describe(states.get(state));
   }

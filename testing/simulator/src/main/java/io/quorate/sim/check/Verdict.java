@@ -4,23 +4,23 @@ package io.quorate.sim.check;
 
 import java.util.List;
 
-/** What a check of a history found. Only {@link Passed} is good. */
+/** The result of checking a history. Only {@link Passed} is a success. */
 public sealed interface Verdict {
 
-  /** Whether the property was shown to hold. */
+  /** Returns true if the property was shown to hold. */
   default boolean passed() {
     return this instanceof Passed;
   }
 
-  /** The finding in full, for people. */
+  /** Returns a full, human-readable description. */
   String text();
 
   /**
    * The property holds.
    *
-   * @param operations how many took part
-   * @param keys how many keys they were spread over
-   * @param steps what the search took
+   * @param operations the number of operations checked
+   * @param keys the number of distinct keys
+   * @param steps the number of search steps
    */
   record Passed(String property, int operations, int keys, long steps) implements Verdict {
     @Override
@@ -30,13 +30,13 @@ public sealed interface Verdict {
   }
 
   /**
-   * The property does not hold.
+   * The property is violated.
    *
-   * @param window the operations that show it
-   * @param text what is wrong, with a picture where there is one
+   * @param window the operations that demonstrate the violation
+   * @param text a description, with a diagram if one is available
    */
   record Violated(String property, List<Operation> window, String text) implements Verdict {}
 
-  /** Nobody knows within the limits: a failure of the run, never a pass. */
+  /** The check reached its limits without a result. This counts as a failure. */
   record Undecided(String property, String text) implements Verdict {}
 }

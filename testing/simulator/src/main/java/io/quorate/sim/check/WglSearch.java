@@ -5,26 +5,25 @@ package io.quorate.sim.check;
 import java.util.Arrays;
 
 /**
- * The search for an order of the operations of one key: that of Wing and Gong, with Lowe's memory
- * of visited configurations. Depth first, over a linked list of calls and ends from which placed
- * operations are lifted out.
+ * Searches for a linearization of one key's operations, using the Wing and Gong algorithm with
+ * Lowe's cache of visited configurations. The search is depth-first over a linked list of
+ * invocations and completions, from which placed (linearized) operations are removed.
  *
- * <p>What keeps it from exploding, each by an argument of exchange:
+ * <p>These rules keep the search small. Each pruning rule follows from an exchange argument.
  *
  * <ul>
- *   <li>A read that fits may be placed at once: whatever order exists, it can be moved to the
- *       front. No alternative is tried. (A write that happens to leave this state as it is may not:
- *       where it is moved from, it would be missed.)
- *   <li>An indeterminate operation is placed only if it changes the state, and only right before
- *       one that would go differently without it; otherwise it can be left out, and stays
- *       available.
- *   <li>Of two alike, the one that must be placed earlier goes first.
- *   <li>Candidates are tried in the order of their log indexes if clients were told those, else of
- *       their ends: a hint, never a proof.
+ *   <li>A read that matches the current state is placed immediately, with no alternatives tried,
+ *       because any valid order can move it to the front. This does not apply to a write that
+ *       leaves the current state unchanged, which may be needed later.
+ *   <li>An indeterminate operation is placed only if it changes the state, and only directly before
+ *       an operation that it affects. Otherwise it is skipped and remains available.
+ *   <li>Of two identical operations, the one that must be placed earlier goes first.
+ *   <li>Candidates are tried in log index order if known, otherwise in completion order. This is
+ *       only a heuristic.
  * </ul>
  */
 final class WglSearch {
-  /** What a search found. */
+  /** The result of a search. */
   enum Found {
     ORDER,
     NO_ORDER,
@@ -32,12 +31,12 @@ final class WglSearch {
   }
 
   /**
-   * How far the search came.
+   * A partial linearization.
    *
-   * @param placedCount operations that were placed in an order
-   * @param state the state behind that order
-   * @param placedLast the last of them
-   * @param waiting the first of the others, in the order of their calls
+   * @param placedCount the number of operations placed
+   * @param state the state after them
+   * @param placedLast the last few placed operations
+   * @param waiting the first unplaced operations, in invocation order
    */
   record Progress(int placedCount, int state, int[] placedLast, int[] waiting) {}
 
@@ -54,7 +53,10 @@ final class WglSearch {
   private final int[] endNode;
   private final int[] sameBefore;
 
-  /** Node → operation, twice, plus one for an end. Node 0 is the head, the last one the tail. */
+  /**
+   * For each list node, twice its operation number, plus one for a completion. Node 0 is the head
+   * and the last node is the tail.
+   */
   private final int[] nodeEvent;
 
   private final int[] next;
@@ -75,19 +77,19 @@ final class WglSearch {
   private long stepsDone;
   private int chosenPriority;
 
-  /** Where to go on: behind the candidate of this priority, or with the first one. */
+  /** The priority after which to resume, or {@code NONE} to start with the first candidate. */
   private int after = NONE;
 
   private Progress best = new Progress(0, 0, new int[0], new int[0]);
   private int bestDeterminateLeft = Integer.MAX_VALUE;
 
   /**
-   * A search over operations 0 to {@code symbol.length - 1}.
+   * Creates a search over operations 0 to {@code symbol.length - 1}.
    *
-   * @param symbol call and answer of each operation, as the table numbers them
-   * @param rank the order in which candidates are tried, all different
-   * @param events calls and ends in order: twice the operation, plus one for an end. Operations
-   *     without an end are indeterminate
+   * @param symbol each operation's symbol in the transition table
+   * @param rank distinct ranks that determine the order in which candidates are tried
+   * @param events the events in order, each twice the operation number, plus one for a completion.
+   *     Operations with no completion are indeterminate
    */
   WglSearch(Transitions<?> steps, int[] symbol, int[] rank, int[] events) {
     this.steps = steps;
@@ -126,7 +128,10 @@ final class WglSearch {
     linkAlike(events);
   }
 
-  /** Of operations that are alike, each knows the one that ends (or, if open, is called) before. */
+  /**
+   * Links each operation to the previous identical one: in completion order, or in invocation order
+   * if they are indeterminate.
+   */
   private void linkAlike(int[] events) {
     Arrays.fill(sameBefore, NONE);
     int[] lastEnded = new int[steps.symbolCount()];
@@ -147,10 +152,10 @@ final class WglSearch {
   }
 
   /**
-   * Searches until an order is found, none can exist, or a limit is reached; then goes on from
-   * there when called again.
+   * Searches until a linearization is found or ruled out, or a limit is reached. Another call
+   * resumes the search.
    *
-   * @param stepsMax of all calls together
+   * @param stepsMax the limit on the total steps of all calls
    */
   Found run(long stepsMax, long deadlineNanos) {
     while (determinateLeft > 0) {
@@ -180,7 +185,6 @@ final class WglSearch {
     return Found.ORDER;
   }
 
-  /** Steps that the search took. */
   long stepsDone() {
     return stepsDone;
   }
@@ -194,7 +198,7 @@ final class WglSearch {
     return System.nanoTime() - deadlineNanos > 0;
   }
 
-  /** Places every read that may be next and fits. */
+  /** Places every read that can be next and matches the current state. */
   private void placeReads() {
     int node = next[HEAD];
     while ((nodeEvent[node] & 1) == 0) {
@@ -210,8 +214,8 @@ final class WglSearch {
   }
 
   /**
-   * The candidate of the lowest priority above {@code after}, not visited before; or none. First
-   * come those that let the most urgent operation follow which cannot go on by itself.
+   * Returns the unvisited candidate with the lowest priority value above {@code after}, or {@code
+   * NONE}. Candidates that unblock the most urgent operation come first.
    */
   private int candidate(int after) {
     int above = after;
@@ -238,7 +242,10 @@ final class WglSearch {
     }
   }
 
-  /** The determinate operation of the lowest rank, if it may be next but does not fit. */
+  /**
+   * Returns the lowest-ranked determinate candidate if the current state blocks it, otherwise
+   * {@code NONE}.
+   */
   private int stuckOperation() {
     int urgent = NONE;
     int node = next[HEAD];
@@ -282,7 +289,7 @@ final class WglSearch {
 
   private boolean addConfiguration(int operation) {
     int after = steps.next(state, symbol[operation]);
-    // Behind an indeterminate operation the continuation depends on the state before it, too.
+    // After an indeterminate operation, the next choices also depend on the state before it.
     long context = endNode[operation] == NONE ? state + 1L : 0;
     long stateMix = mix(after * 0x1_0000_0001L + 0x5851F42D4C957F2DL * context + 1);
     return seen.add(
@@ -310,7 +317,7 @@ final class WglSearch {
     }
   }
 
-  /** Takes back up to the last operation that had alternatives; false if there is none. */
+  /** Undoes placements through the last choice point. Returns false if there is none. */
   private boolean backtrack() {
     while (depth > 0) {
       depth--;

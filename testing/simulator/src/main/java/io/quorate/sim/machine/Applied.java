@@ -6,16 +6,16 @@ import io.quorate.api.statemachine.StateMachine;
 import java.util.List;
 
 /**
- * A command, or the activation of a version, as a replica applied it.
+ * A command or version activation that a replica applied.
  *
- * @param index ordinal in the log
- * @param epoch of the entry that carries it
- * @param timeNanos consensus time
+ * @param index the position in the log
+ * @param epoch the epoch of its log entry
+ * @param timeNanos the consensus time
  * @param version the active version
  * @param fromVersion the previous version if this is a call of {@code upgrade}; otherwise 0
- * @param command its bytes
- * @param outcome what it came to
- * @param cancelled what its calls of {@code cancel} were answered
+ * @param command the encoded command
+ * @param outcome the observed outcome
+ * @param cancelled the return values of its {@code cancel} calls
  */
 record Applied(
     long index,
@@ -31,7 +31,7 @@ record Applied(
     return fromVersion > 0;
   }
 
-  /** Applies it once more. */
+  /** Replays this command on the given state machine. */
   CommandOutcome again(StateMachine machine) {
     ReplayContext context = ReplayContext.again(this);
     return isUpgrade()

@@ -3,31 +3,31 @@
 package io.quorate.sim.machine;
 
 /**
- * The usual reasons why replicas of a state machine come apart.
+ * Common causes of divergence between replicas of a state machine.
  *
  * @hidden
  */
 public enum Cause {
-  /** Differs between two times of one run, but not at one time. */
+  /** Replays match at the same wall-clock time, but differ at different times. */
   CLOCK("it reads a clock; take the time from context.time()"),
-  /** Differs at once. */
+  /** Replays differ even at the same wall-clock time. */
   CHANCE(
       "it depends on chance, a fine clock such as Instant.now(), the identity of objects or a"
           + " static field; draw from context.random(), take the time from context.time(), and"
           + " keep all state in fields of the state machine"),
-  /** The same in another order. */
+  /** Replays produce the same bytes in a different order. */
   ORDER("it depends on the order of a HashMap or HashSet; use a TreeMap or a LinkedHashMap"),
-  /** Enum constants have other hash codes in another JVM. */
+  /** Enum constants have different hash codes in each JVM. */
   ORDER_OF_ENUMS(
       "it depends on the order of a HashMap or HashSet whose elements hash otherwise in another"
           + " JVM, as enum constants do, or on a static field; use an EnumMap or a TreeMap"),
-  /** A restored copy behaves otherwise. */
+  /** A copy restored from a snapshot behaves differently. */
   SNAPSHOT("a field is missing in the snapshot, or restore() does not bring it back"),
-  /** A restored copy behaves otherwise if it had a state before. */
+  /** A restored copy behaves differently if it was not empty before the restore. */
   LEFTOVERS("restore() leaves some of the old state in place; clear it first"),
-  /** What was captured changes. */
+  /** Later commands modify a captured snapshot. */
   LIVE_VIEW("what capture() returned changed with the next command; copy the state in capture()"),
-  /** A query is no query. */
+  /** A query modifies the state. */
   QUERY("query() changes the state; only apply() may"),
   /** A result changes after it was returned. */
   RESULT("apply() returned an array that it changed later; return a copy"),
@@ -66,7 +66,7 @@ public enum Cause {
     this.text = text;
   }
 
-  /** What it is, and what to do. */
+  /** Returns a description of the problem and its fix. */
   public String text() {
     return text;
   }

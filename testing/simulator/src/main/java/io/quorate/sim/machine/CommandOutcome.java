@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that applying a command came to but the state.
+ * The observable outcome of a command, excluding the new state.
  *
- * @param result null if it threw
- * @param thrown the exception as text; null if there was none
- * @param requests timers, effects and events that it asked for
- * @param comparesText whether two exceptions differ if their texts do
+ * @param result the result, or null if the command threw
+ * @param thrown the exception as text, or null if there was none
+ * @param requests the timers, effects and events that it requested
+ * @param comparesText whether exceptions with different texts count as different
  */
 record CommandOutcome(
     byte @Nullable [] result,
@@ -29,7 +29,7 @@ record CommandOutcome(
     return new CommandOutcome(result, thrown, requests, false);
   }
 
-  /** In what it differs from another one; null if it does not. */
+  /** Names the part that differs from another outcome, or returns null if they match. */
   @Nullable String difference(CommandOutcome other) {
     boolean sameException =
         comparesText && other.comparesText
@@ -52,7 +52,7 @@ record CommandOutcome(
     return one.equals(other) || one.startsWith(other + ": ") || other.startsWith(one + ": ");
   }
 
-  /** As people read it. */
+  /** Formats this outcome for a report. */
   String text(Words words) {
     return result == null ? String.valueOf(thrown) : words.result().apply(result);
   }

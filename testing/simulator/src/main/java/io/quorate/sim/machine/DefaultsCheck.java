@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Replays the start of the log with another default time zone or locale, as servers may have. */
 final class DefaultsCheck {
-  /** Keeps short the time for which other threads see the wrong locale. */
+  /** Limits how long other threads see the changed locale. */
   private static final int COMMANDS_MAX = 256;
 
   /** A difference must repeat this often, or it may come from randomness or a clock. */

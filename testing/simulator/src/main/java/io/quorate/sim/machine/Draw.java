@@ -5,16 +5,16 @@ package io.quorate.sim.machine;
 import java.util.random.RandomGenerator;
 
 /**
- * Thinks of what a client asks next.
+ * Generates random commands or queries for simulated clients.
  *
- * @param <T> commands or queries
+ * @param <T> the command or query type
  */
 public interface Draw<T> {
   /**
-   * The next one.
+   * Returns the next command or query.
    *
-   * @param random the only source of chance, so that a seed gives the same run again
-   * @param client number of the client, from 1
+   * @param random must be the only source of randomness, so that runs are reproducible
+   * @param client the client number, starting at 1
    */
   T draw(RandomGenerator random, int client);
 }

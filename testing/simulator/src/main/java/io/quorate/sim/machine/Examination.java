@@ -14,12 +14,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands of a run once more, in all the ways in which replicas differ: on copies that
- * were made through a snapshot, at another time, on a state machine that had a state before. Finds
- * the first command at which that makes a difference, and the likely reason.
+ * Diagnoses nondeterminism by replaying a run under conditions that vary between replicas: after a
+ * snapshot restore, at a different time, and after a restore over existing state. Reports the first
+ * command that diverges and the likely cause.
  */
 final class Examination {
-  /** Classes are loaded anew for some of the first ones only, which takes a while. */
+  /** The number of commands to replay with reloaded classes, limited because reloading is slow. */
   private static final int ANEW_MAX = 128;
 
   private static final int QUERIES_TRIED = 16;
@@ -36,20 +36,20 @@ final class Examination {
     }
   }
 
-  /** What is wrong with the state machine; null if nothing is found. */
+  /** Returns the first defect found in the state machine, or null. */
   static @Nullable Finding of(Supplier<? extends StateMachine> kind, MachineLog log) {
     return of(kind, log, System::currentTimeMillis);
   }
 
-  /** The same for a state machine that may read this clock. */
+  /** Examines a state machine that may read the given clock. */
   static @Nullable Finding of(
       Supplier<? extends StateMachine> kind, MachineLog log, LongSupplier millis) {
     return new Examination(kind, log).run(new Repetition(millis));
   }
 
   /**
-   * Whether one state machine that applies all commands gives the answers that clients got; null if
-   * so. It is the model: no other one is needed to say what is right.
+   * Replays all commands on one state machine, which serves as the reference model, and compares
+   * its results with those of the run. Returns the first mismatch, or null.
    */
   static @Nullable String compare(Supplier<? extends StateMachine> kind, MachineLog log) {
     return new Examination(kind, log).compareAnswers();
@@ -75,7 +75,7 @@ final class Examination {
   }
 
   private @Nullable Finding run(Repetition repetition) {
-    repetition.awaitAnotherTime(); // than the run saw
+    repetition.awaitAnotherTime(); // so that the replay sees a different time than the run
     StateMachine model = kind.get();
     StateMachine used = kind.get();
     byte[] before = States.of(model);
@@ -93,7 +93,8 @@ final class Examination {
         captured.close();
         return finding;
       }
-      // The copy first: a clock that sets it apart from the model does so from later copies.
+      // Apply to the copy first: if a clock tick separates it from the model, it also separates it
+      // from later copies.
       Reached ofCopy = Reached.by(copy, applied);
       Reached ofModel = Reached.by(model, applied);
       if (!Arrays.equals(before, States.written(captured))) {
@@ -118,7 +119,7 @@ final class Examination {
     return loadAnew();
   }
 
-  /** The state behind all commands: a past for state machines that are to forget it. */
+  /** Returns the final state, which is used to check that a restore discards existing state. */
   private byte[] end() {
     StateMachine model = kind.get();
     for (Applied applied : log.commands()) {
@@ -146,7 +147,7 @@ final class Examination {
         : finding(changedByQuery(before) ? Cause.QUERY : Cause.CLOCK, difference, applied);
   }
 
-  /** Whether one of the first queries leaves another state behind. */
+  /** Returns true if one of the first queries modifies the state. */
   private boolean changedByQuery(byte[] state) {
     StateMachine machine = restored(kind.get(), state);
     byte[] before = States.of(machine);
@@ -158,7 +159,7 @@ final class Examination {
         });
   }
 
-  /** Queries must leave the state alone. */
+  /** Checks that queries do not modify the state. */
   private @Nullable Finding ask(StateMachine model, byte[] state, Applied applied) {
     for (Question question : questions.getOrDefault(applied.index(), List.of())) {
       model.query(question.query().clone(), question);
@@ -194,7 +195,7 @@ final class Examination {
         cause, "another " + difference + " when it was applied again: " + log.text(applied));
   }
 
-  /** What differs only between JVMs. */
+  /** Replays with reloaded classes, to find behavior that differs only between JVMs. */
   private @Nullable Finding loadAnew() {
     StateMachine audited = DeterminismAudit.of(kind);
     int tried = 0;

@@ -3,10 +3,10 @@
 package io.quorate.sim.machine;
 
 /**
- * A command at which a state machine is not what a replica needs.
+ * A defect that makes a state machine unsafe to replicate.
  *
- * @param cause the likely reason
- * @param what was seen
+ * @param cause the likely cause
+ * @param what the observed symptom
  * @hidden
  */
 public record Finding(Cause cause, String what) {}

@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** One client of the service: asks, waits, and compares what it is told with the log. */
+/** A simulated client that sends requests and checks the responses against the log. */
 final class MachineClient<C, Q> {
   private static final long AGAIN_NANOS = 20_000_000;
 
@@ -69,7 +69,7 @@ final class MachineClient<C, Q> {
     stopped = true;
   }
 
-  /** Submits one more command, again and again until it is acknowledged. */
+  /** Keeps submitting commands until one is acknowledged. */
   void prove() {
     proving = true;
     act();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of a run as the first replica applied them, and what clients were told. */
+/** Records each command's first observed outcome and the responses that clients received. */
 final class MachineLog {
   private static final int QUESTIONS_MAX = 10_000;
 
@@ -29,9 +29,9 @@ final class MachineLog {
   }
 
   /**
-   * A replica applied a command: it must come to what it came to on the others.
+   * Records an applied command, and fails the run if the outcome differs between replicas.
    *
-   * @param state hash over the state behind it; null if it is not known
+   * @param state the hash of the resulting state, or null if unknown
    */
   void onApplied(NodeId node, Applied applied, @Nullable Integer state) {
     Applied first = commands.putIfAbsent(applied.index(), applied);
@@ -54,19 +54,19 @@ final class MachineLog {
     }
   }
 
-  /** Ends the run as failed by a command, which the text ends with. */
+  /** Fails the run with the given message, followed by a description of the command. */
   void fail(Applied applied, String what) {
     failedIndex = Math.min(failedIndex, applied.index());
     world.fail(what + text(applied));
   }
 
-  /** The last commands before the run failed, or ended, that one included. */
+  /** Returns the last commands, up to and including the failing one if there is one. */
   List<Applied> last(int most) {
     List<Applied> all = new ArrayList<>(commands.headMap(failedIndex, true).values());
     return all.subList(Math.max(0, all.size() - most), all.size());
   }
 
-  /** Hash over the state behind a command, if it is known. */
+  /** Returns the hash of the state after a command, or null if unknown. */
   @Nullable Integer stateAt(long index) {
     return states.get(index);
   }
@@ -76,7 +76,7 @@ final class MachineLog {
     return commands.get(index);
   }
 
-  /** All commands in their order. */
+  /** Returns all commands in log order. */
   Collection<Applied> commands() {
     return commands.values();
   }
@@ -107,17 +107,17 @@ final class MachineLog {
     return words;
   }
 
-  /** Last command that any client knew to be applied. */
+  /** Returns the highest index that any client has observed. */
   long knownIndex() {
     return knownIndex;
   }
 
-  /** A client was told that this command was applied. */
+  /** Records that a client has observed this index. */
   void onKnown(long index) {
     knownIndex = Math.max(knownIndex, index);
   }
 
-  /** A client was given an answer. */
+  /** Records the response to a query. */
   void onAnswered(Question question) {
     onKnown(question.index());
     if (questions.size() < QUESTIONS_MAX) {
@@ -125,12 +125,12 @@ final class MachineLog {
     }
   }
 
-  /** Queries that were answered, in the order of the answers. */
+  /** Returns the completed queries in response order. */
   List<Question> questions() {
     return questions;
   }
 
-  /** A command as people read it. */
+  /** Formats a command for a report. */
   String text(Applied applied) {
     String what =
         applied.isUpgrade()

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine of somebody's own, and its clients. The state machine itself is the model: one
- * that applies all commands in their order says what every answer had to be.
+ * The workload for a user's state machine and its clients. The state machine is its own reference
+ * model: one instance that applies all commands in order gives the expected results.
  *
  * @hidden
  */
@@ -32,9 +32,9 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
   private @Nullable Finding finding;
 
   /**
-   * Creates the work, to be connected to a cluster in this world.
+   * Creates the workload, which must then be connected to a cluster.
    *
-   * @param timeNanos the time under faults, over which an upgrade is spread
+   * @param timeNanos the duration of the fault phase, over which an upgrade is spread
    */
   public MachineWork(World world, WorkloadOptions options, Setup<M, C, Q> setup, long timeNanos) {
     this.world = world;
@@ -152,7 +152,7 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
     return found == null && rollout != null ? rollout.check() : found;
   }
 
-  /** What is wrong with the state machine, as far as its commands show; null if nothing is. */
+  /** Replays the run's commands and returns the first defect found, or null. */
   public @Nullable Finding examine() {
     try {
       if (finding == null) {
@@ -172,7 +172,7 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
     log.commands().forEach(applied -> failed.add(applied, log));
   }
 
-  /** The last commands and what came of them, a line each. */
+  /** Returns the last commands and their outcomes, one per line. */
   public List<String> story() {
     return log.last(TOLD_MAX).stream()
         .map(applied -> log.text(applied) + " -> " + applied.outcome().text(setup.words()))

@@ -5,10 +5,10 @@ package io.quorate.sim.machine;
 import io.quorate.api.statemachine.QueryContext;
 
 /**
- * A query as a replica answered it.
+ * A query and a replica's response to it.
  *
- * @param index last command that the state included
- * @param timeNanos consensus time, as that replica told it
+ * @param index the last command applied before the query
+ * @param timeNanos that replica's estimate of the consensus time
  * @param version the active version
  */
 record Question(long index, long timeNanos, int version, byte[] query, byte[] answer)

@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command came to when it was applied once more, and the state behind it.
+ * The outcome and resulting state of a replayed command.
  *
- * @param resultThen a copy of the result as it was returned
+ * @param resultThen a copy of the result, made when it was returned
  */
 record Reached(CommandOutcome outcome, byte @Nullable [] resultThen, byte[] state) {
 
@@ -18,7 +18,7 @@ record Reached(CommandOutcome outcome, byte @Nullable [] resultThen, byte[] stat
     return of(machine, applied.again(machine));
   }
 
-  /** Of a state machine that has just applied a command. */
+  /** Captures the state of a state machine that has just applied a command. */
   static Reached of(StateMachine machine, CommandOutcome outcome) {
     byte[] result = outcome.result();
     return new Reached(outcome, result == null ? null : result.clone(), States.of(machine));
@@ -28,13 +28,13 @@ record Reached(CommandOutcome outcome, byte @Nullable [] resultThen, byte[] stat
     return !Arrays.equals(outcome.result(), resultThen);
   }
 
-  /** In what it differs from another one; null if it does not. */
+  /** Names the part that differs from another replay, or returns null if they match. */
   @Nullable String difference(Reached other) {
     String difference = outcome.difference(other.outcome);
     return difference == null && !Arrays.equals(state, other.state) ? "state" : difference;
   }
 
-  /** Whether its state or result is that of another one in another order. */
+  /** Returns true if the state or result is a permutation of the other's bytes. */
   boolean isReordered(Reached other) {
     byte[] result = outcome.result();
     byte[] otherResult = other.outcome.result();

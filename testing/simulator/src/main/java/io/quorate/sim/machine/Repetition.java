@@ -8,25 +8,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a clock from chance, by applying one command to equal copies: chance sets them apart while
- * the clock stands still, a clock only when it has moved. The clock is read, not guessed from the
- * time that tries take, since this thread may be held up anywhere.
+ * Distinguishes clock reads from randomness by applying a command to identical copies. Randomness
+ * makes them diverge within one clock tick; a clock does so only across ticks. This class reads the
+ * clock instead of assuming that attempts are fast, because the thread may be paused at any point.
  */
 final class Repetition {
   private static final int PAIRS = 16;
   private static final int TRIES_MAX = 4 * PAIRS;
 
-  /** Longer than the step of any system's clock; one that stands still is not waited for. */
+  /** Longer than any system clock's tick. Limits the wait if the clock has stopped. */
   private static final long STEP_NANOS_MAX = 100_000_000;
 
   private final LongSupplier millis;
 
-  /** With the clock that state machines should not read. */
+  /** Creates an instance for the clock that a faulty state machine might read. */
   Repetition(LongSupplier millis) {
     this.millis = millis;
   }
 
-  /** Returns when the clock shows another time than whoever has read it saw. */
+  /** Waits for the next clock tick. */
   void awaitAnotherTime() {
     long shown = millis.getAsLong();
     long begin = System.nanoTime();
@@ -36,9 +36,9 @@ final class Repetition {
   }
 
   /**
-   * Why equal copies do not always come to the same; null if they do.
+   * Returns the reason why identical copies diverge, or null if they do not.
    *
-   * @param earlier what such a copy came to before
+   * @param earlier the outcome of an earlier replay on such a copy
    */
   @Nullable Cause cause(Supplier<StateMachine> copies, Applied applied, Reached earlier) {
     boolean changed = false;
@@ -57,7 +57,7 @@ final class Repetition {
       if (atOneTime) {
         pairs++;
         if (first.isReordered(second)) {
-          reordered = true; // as two numbers are now and then, so the other pairs count too
+          reordered = true; // may be a coincidence, so check the other pairs too
         } else if (first.difference(second) != null) {
           return Cause.CHANCE;
         }
@@ -69,7 +69,7 @@ final class Repetition {
     if (!changed) {
       return null;
     }
-    // A command too slow to be applied twice at one time gets the advice that covers both.
+    // If the command is too slow to run twice in one tick, give the advice that covers both causes.
     return pairs == 0 ? Cause.CHANCE : Cause.CLOCK;
   }
 }

@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes what a command asks for. In a replica it passes that on; when a command is applied once
- * more it gives the answers that the replica got.
+ * Records the timers, effects and events that a command requests. On a replica it forwards them to
+ * the real context. In a replay it returns the recorded responses.
  */
 final class ReplayContext implements ApplyContext {
   private final @Nullable ApplyContext replica;
@@ -44,7 +44,7 @@ final class ReplayContext implements ApplyContext {
     this.cancelled = cancelled;
   }
 
-  /** For a command that a replica applies. */
+  /** Creates a context that wraps a replica's context. */
   static ReplayContext of(ApplyContext replica) {
     return new ReplayContext(
         replica,
@@ -55,7 +55,7 @@ final class ReplayContext implements ApplyContext {
         new ArrayList<>());
   }
 
-  /** For a command that was applied. */
+  /** Creates a context for replaying a command. */
   static ReplayContext again(Applied applied) {
     return new ReplayContext(
         null,
@@ -85,13 +85,13 @@ final class ReplayContext implements ApplyContext {
     }
   }
 
-  /** What a command came to that was applied in this context. */
+  /** Returns the outcome of the command applied in this context. */
   CommandOutcome outcome(byte @Nullable [] result, @Nullable RuntimeException thrown) {
     return new CommandOutcome(
         result, thrown == null ? null : thrown.toString(), List.copyOf(requests));
   }
 
-  /** What its calls of {@code cancel} were answered. */
+  /** Returns the results of the command's {@code cancel} calls. */
   List<Boolean> cancelled() {
     return List.copyOf(cancelled);
   }

@@ -12,19 +12,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is tried, and how.
+ * The configuration of a state machine test.
  *
- * @param kind makes an empty state machine
- * @param clients number of clients; 0: as the seed draws it
- * @param commands what they submit
- * @param queries what they ask; null: nothing
- * @param encode turns a command into bytes
- * @param encodeQuery turns a query into bytes
- * @param words for reports
- * @param invariants what must hold after every command on every replica, by name
- * @param receivers who does what effects ask for, by their type; the answer may be null
- * @param audit whether to examine every run, and not only those that failed
- * @param upgrade the new code to deploy during each run; null for none
+ * @param kind creates an empty state machine
+ * @param clients the number of clients, or 0 for a random number
+ * @param commands the command generator
+ * @param queries the query generator, or null for no queries
+ * @param encode encodes a command
+ * @param encodeQuery encodes a query
+ * @param words the formatters for reports
+ * @param invariants the conditions checked after every command on every replica, by name
+ * @param receivers the simulated receiver for each effect type, which may return null
+ * @param audit whether to examine every run instead of only failed ones
+ * @param upgrade the new code to deploy during each run, or null for none
  * @hidden
  */
 public record Setup<M extends StateMachine, C, Q>(
@@ -40,7 +40,7 @@ public record Setup<M extends StateMachine, C, Q>(
     boolean audit,
     @Nullable Upgrade upgrade) {
 
-  /** A state machine of which nothing is known but how to make it. */
+  /** Creates a setup with no commands, queries, invariants or receivers. */
   public Setup(
       Supplier<? extends M> kind,
       Function<C, byte[]> encode,
@@ -49,7 +49,7 @@ public record Setup<M extends StateMachine, C, Q>(
     this(kind, 0, null, null, encode, encodeQuery, words, Map.of(), new TreeMap<>(), false, null);
   }
 
-  /** The same with other clients. */
+  /** Returns a copy with the given client count and generators. */
   public Setup<M, C, Q> with(
       int number, @Nullable Draw<? extends C> submitted, @Nullable Draw<? extends Q> asked) {
     return new Setup<>(
@@ -66,23 +66,23 @@ public record Setup<M extends StateMachine, C, Q>(
         upgrade);
   }
 
-  /** The same with other invariants. */
+  /** Returns a copy with the given invariants. */
   public Setup<M, C, Q> withInvariants(Map<String, Predicate<? super M>> other) {
     return with(words, other, receivers, audit);
   }
 
-  /** The same with others who do what effects ask for. */
+  /** Returns a copy with the given effect receivers. */
   public Setup<M, C, Q> withReceivers(
       SortedMap<String, Function<byte[], byte @Nullable []>> other) {
     return with(words, invariants, other, audit);
   }
 
-  /** The same with other words for commands. */
+  /** Returns a copy with the given command formatter. */
   public Setup<M, C, Q> withWords(Function<byte[], String> command) {
     return with(new Words(command, words.result(), words.query()), invariants, receivers, audit);
   }
 
-  /** The same, examining every run. */
+  /** Returns a copy that examines every run. */
   public Setup<M, C, Q> audited() {
     return with(words, invariants, receivers, true);
   }

@@ -12,11 +12,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** States of state machines, as the version of the snapshot format and the snapshot's bytes. */
+/** Serializes a state machine's state as its snapshot version followed by its snapshot. */
 final class States {
   private States() {}
 
-  /** The present one. */
+  /** Serializes the current state. */
   static byte[] of(StateMachine machine) {
     return written(capture(machine));
   }
@@ -39,7 +39,7 @@ final class States {
     };
   }
 
-  /** What a captured state is when it is written. */
+  /** Serializes and closes a captured state. */
   static byte[] written(SnapshotSource captured) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (SnapshotSource source = captured) {
@@ -50,7 +50,7 @@ final class States {
     return out.toByteArray();
   }
 
-  /** Puts a state in place of the present one. */
+  /** Replaces the current state with a serialized one. */
   static void restore(StateMachine machine, byte[] state) {
     try {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
@@ -60,7 +60,7 @@ final class States {
     }
   }
 
-  /** Whether one has the bytes of the other in another order, as a hash table may give them. */
+  /** Returns true if the arrays differ only in order, which suggests hash iteration order. */
   static boolean areReordered(byte[] one, byte[] other) {
     byte[] first = one.clone();
     byte[] second = other.clone();

@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica gives a state machine with each command, for unit tests of one's own: time passes
- * when the test says so, and timers, effects and events are there to be looked at.
+ * An {@link ApplyContext} for unit tests of state machines. The test controls time and can inspect
+ * timers, effects and events. This class is not thread-safe.
  *
  * <pre>{@code
  * TestContext context = new TestContext();
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestContext implements ApplyContext {
 
-  /** A command that waits for its time. */
+  /** A scheduled command. */
   public record Timer(Instant due, byte[] command) {}
 
   private static final GroupId GROUP = GroupId.of("test");
@@ -68,14 +68,14 @@ public final class TestContext implements ApplyContext {
     }
   }
 
-  /** Goes on to the next command, for tests that call the state machine themselves. */
+  /** Advances to the next index, for tests that call the state machine directly. */
   public TestContext next() {
     index++;
     random = null;
     return this;
   }
 
-  /** Lets time pass; timers that are due are applied in their order, each at its time. */
+  /** Advances time and fires the timers that become due, in order and each at its due time. */
   public void pass(StateMachine machine, Duration duration) {
     Instant end = time.plus(duration);
     Map.Entry<String, Timer> next = firstDue(end);
@@ -97,17 +97,17 @@ public final class TestContext implements ApplyContext {
         .orElse(null);
   }
 
-  /** Timers that wait, by name. */
+  /** Returns the pending timers by name. */
   public Map<String, Timer> timers() {
     return timers;
   }
 
-  /** Effects emitted so far, in their order. */
+  /** Returns the effects emitted so far, in order. */
   public List<Effect> effects() {
     return effects;
   }
 
-  /** Events published so far, in their order. */
+  /** Returns the events published so far, in order. */
   public List<byte[]> events() {
     return events;
   }

@@ -104,7 +104,7 @@ public final class Upgrade {
     }
   }
 
-  /** Returns words that also describe the commands that only the new code can decode. */
+  /** Returns formatters that also handle commands that only the new code can decode. */
   Words extend(Words old) {
     if (!(newSample instanceof TypedStateMachine<?, ?, ?> typed)) {
       return old;

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica's state machine, which notes what it applies. Snapshots and answers begin with the
- * index that they belong to.
+ * Wraps one replica's state machine and records what it applies. Prefixes snapshots and query
+ * results with their log index.
  */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
   private final StateMachine machine;
@@ -41,17 +41,16 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     this.log = log;
   }
 
-  /** Last command that the state includes. */
+  /** Returns the index of the last applied command. */
   long index() {
     return index;
   }
 
-  /** Hash over the state. */
   int stateHash() {
     return Arrays.hashCode(States.of(machine));
   }
 
-  /** The answer in what {@link #query(byte[], QueryContext)} gave, with its query and context. */
+  /** Decodes a result of {@link #query(byte[], QueryContext)} into the answer and its context. */
   static Question question(byte[] query, byte[] answered) {
     ByteBuffer in = ByteBuffer.wrap(answered);
     long index = in.getLong();

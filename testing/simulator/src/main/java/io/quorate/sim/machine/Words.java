@@ -10,11 +10,11 @@ import java.util.HexFormat;
 import java.util.function.Function;
 
 /**
- * Says bytes as their author would.
+ * Formats encoded values for reports.
  *
- * @param command of a command
- * @param result of a result
- * @param query of a query
+ * @param command formats a command
+ * @param result formats a result
+ * @param query formats a query
  * @hidden
  */
 public record Words(
@@ -23,10 +23,10 @@ public record Words(
     Function<byte[], String> query) {
   private static final int BYTES_MAX = 60;
 
-  /** For state machines that take bytes: text where it is text, else hexadecimal digits. */
+  /** Formats bytes as text if they are printable, and otherwise in hexadecimal. */
   public static final Words BYTES = new Words(Words::plain, Words::plain, Words::plain);
 
-  /** By the names that typed values have. */
+  /** Returns formatters that decode values and call {@code toString}. */
   public static Words typed(Codec<?> commands, Codec<?> results, Codec<?> queries) {
     return new Words(decoded(commands), decoded(results), decoded(queries));
   }
@@ -53,7 +53,7 @@ public record Words(
         return '"' + text + '"' + end;
       }
     } catch (CharacterCodingException e) {
-      // No text: as digits.
+      // Not text: fall back to hexadecimal.
     }
     return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, BYTES_MAX)) + end;
   }

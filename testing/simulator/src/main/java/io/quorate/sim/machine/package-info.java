@@ -1,11 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Tries a state machine of somebody's own in the simulated world: what its clients do, what
- * they are told, and why replicas of it came apart.
+ * API: Support for testing your own state machine: simulated clients, result checks and diagnosis
+ * of divergence.
  *
- * <p>Starting points: {@link io.quorate.sim.machine.Setup}, which says what is tried, and {@link
- * io.quorate.sim.machine.Examination}, which finds the usual mistakes.
+ * <p>Starting points: {@link io.quorate.sim.machine.TestContext} for unit tests, and {@link
+ * io.quorate.sim.machine.Draw} for generating commands in a simulation. Internally, {@code Setup}
+ * configures a test and {@code Examination} diagnoses common bugs.
  */
 @NullMarked
 package io.quorate.sim.machine;
