@@ -9,11 +9,11 @@ import io.quorate.node.QuorateNode;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One look at a replica for all meters that are read together. Safe for several threads. */
+/** Briefly caches a replica's status, so that meters read together share it. Thread-safe. */
 final class Look {
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** What was seen; the counts of a replica that has ended stay as they were. */
+  /** A status sample. After the replica stops, its counters keep the last sampled values. */
   record Seen(ReplicaReport report, ConsensusMetrics metrics, boolean runs, long atNanos) {}
 
   private final QuorateNode node;
@@ -23,7 +23,7 @@ final class Look {
     this.node = node;
   }
 
-  /** Null if the replica has never run. */
+  /** Returns a recent sample, or null if the replica has never been seen running. */
   synchronized @Nullable Seen seen() {
     long now = System.nanoTime();
     Seen before = last;

@@ -28,16 +28,18 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica of this process in a registry of Micrometer. The replica counts anyway; the registry
- * reads when it wants to.
+ * Exposes the metrics of an in-process replica to Micrometer. The replica always maintains its
+ * counters, and the registry reads them on demand.
  *
  * <pre>{@code
  * new ReplicaMetrics(node).bindTo(registry);
  * }</pre>
  *
- * <p>All meters have the tags {@code group}, {@code node} and {@code backend}. Names, units and
- * meanings are in {@code docs/metrics.md}. A replica that was closed shows no values but its last
- * counts; close this, too, before another one of the same name is bound to the registry.
+ * <p>All meters have the tags {@code group}, {@code node} and {@code backend}. See {@code
+ * docs/metrics.md} for names, units and meanings.
+ *
+ * <p>After the replica is closed, gauges report NaN and counters keep their last values. Close this
+ * binder before binding another replica with the same name to the registry.
  */
 public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
   private static final String SECONDS = "seconds";
@@ -45,7 +47,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
   private static final List<String> REQUESTS =
       List.of("create", "replace", "put", "list", "get", "delete");
 
-  /** A meter of a registry, to be taken out again. */
+  /** A registered meter, kept so that it can be removed on close. */
   private record Bound(MeterRegistry registry, Meter meter) {}
 
   private final Look look;
@@ -54,16 +56,16 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
   private final @Nullable ToDoubleFunction<SortedMap<String, Long>> price;
   private final List<Bound> bound = new CopyOnWriteArrayList<>();
 
-  /** Of a replica, running or not yet. */
+  /** Creates a binder for a replica, which need not be running yet. */
   public ReplicaMetrics(QuorateNode node) {
     this(node, null);
   }
 
   /**
-   * As {@link #ReplicaMetrics(QuorateNode)}, with what the requests to an object store cost.
+   * Creates a binder that also reports the cost of object store requests.
    *
-   * @param price dollars for the counts {@code object_…} of {@link ReplicaReport#counters}; null:
-   *     not known
+   * @param price computes the cost in dollars from the {@code object_*} entries of {@link
+   *     ReplicaReport#counters}; null to omit the cost
    */
   public ReplicaMetrics(
       QuorateNode node, @Nullable ToDoubleFunction<SortedMap<String, Long>> price) {
@@ -91,14 +93,14 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     }
   }
 
-  /** Takes the meters out of the registries again. */
+  /** Removes this binder's meters from all registries. */
   @Override
   public void close() {
     bound.forEach(each -> each.registry().remove(each.meter()));
     bound.clear();
   }
 
-  /** The meters of one registry, by subject. */
+  /** Registers the meters with one registry, grouped by topic. */
   private final class Binding {
     private final MeterRegistry registry;
     private final Set<String> reasons = ConcurrentHashMap.newKeySet();
@@ -136,7 +138,9 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           seen -> elections(seen.metrics().roles().elections()));
     }
 
-    /** Adds a meter for each reason that turns up; there are a few dozen at most. */
+    /**
+     * Returns the election count, and registers a meter for each new reason (a few dozen at most).
+     */
     private long elections(SortedMap<String, Long> byReason) {
       for (String reason : byReason.keySet()) {
         if (reasons.add(reason)) {
@@ -270,7 +274,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       }
     }
 
-    /** How often, how long in all, and how often within each bound. */
+    /** Registers a timer and a cumulative counter for each histogram bucket. */
     private void times(
         String name, String description, Function<ConsensusMetrics, Durations> durations) {
       keep(
@@ -321,7 +325,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
               .tags(tags.and(more))
               .baseUnit(unit)
               .description(description)
-              .strongReference(true) // which keeps it for the counters as well
+              .strongReference(true) // also keeps the source reachable for the counters
               .register(registry));
     }
 

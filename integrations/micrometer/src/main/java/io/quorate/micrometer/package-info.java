@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Replicas in the metrics of the program around them.
+ * API: Micrometer metrics for replicas.
  *
  * <p>Starting point: {@link io.quorate.micrometer.ReplicaMetrics}.
  */

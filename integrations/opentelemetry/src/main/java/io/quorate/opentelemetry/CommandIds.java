@@ -12,15 +12,15 @@ import io.opentelemetry.context.Context;
 import io.quorate.core.session.Nonce;
 
 /**
- * The ids of a command's trace, which everybody computes alike. The nonce of the session is random,
- * so they are as good as random themselves, also for samplers that go by them.
+ * Derives a command's trace ids, so that clients and replicas compute the same ones. The session
+ * nonce is random, so the ids are random enough for id-based samplers.
  */
 final class CommandIds {
-  private static final long STEP = 0x9e3779b97f4a7c15L; // odd: no two numbers of a session meet
+  private static final long STEP = 0x9e3779b97f4a7c15L; // odd, so ids in a session are distinct
 
   private CommandIds() {}
 
-  /** The lower half of the trace id, by which samplers decide. */
+  /** Returns the lower half of the trace id, which samplers use. */
   static long low(Nonce nonce, long sequence) {
     return mixed(nonce.low() + sequence * STEP);
   }
@@ -29,19 +29,19 @@ final class CommandIds {
     return mixed(nonce.high() + sequence * STEP);
   }
 
-  /** Below which all spans of the command hang. Nobody records a span with the id that it names. */
+  /** Returns the common parent of a command's spans. The parent span itself is never recorded. */
   static Context parent(Nonce nonce, long sequence) {
     long low = low(nonce, sequence);
     SpanContext common =
         SpanContext.createFromRemoteParent(
             TraceId.fromLongs(high(nonce, sequence), low),
-            SpanId.fromLong(low | 1), // 0 is no id
+            SpanId.fromLong(low | 1), // 0 is not a valid id
             TraceFlags.getSampled(),
             TraceState.getDefault());
     return Context.root().with(Span.wrap(common));
   }
 
-  /** Spreads every bit over all others: the finalizer of SplitMix64. */
+  /** Mixes the bits with the SplitMix64 finalizer. */
   private static long mixed(long bits) {
     long once = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
     long twice = (once ^ (once >>> 27)) * 0x94d049bb133111ebL;

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows the way of single commands as OpenTelemetry traces: one trace for each command of a
- * session, with the call as its client sees it, the leader's part of it, and its execution on each
- * replica. The client's span and the one that was current in the caller have links to one another.
+ * Records session commands as OpenTelemetry traces. Each sampled command has one trace, with spans
+ * for the client's call, the leader's processing, and the execution on each replica. The client
+ * span and the caller's current span link to each other.
  *
  * <pre>{@code
  * CommandSpans spans = new CommandSpans(openTelemetry, 0.01);
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * QuorateClient client = QuorateClient.connect(group, ClientSettings.DEFAULT.withTracer(spans));
  * }</pre>
  *
- * <p>Safe for several threads; one serves a whole process.
+ * <p>This class is thread-safe, and one instance can serve a whole process.
  */
 public final class CommandSpans implements CommandTracer {
   private static final Logger LOG = LoggerFactory.getLogger(CommandSpans.class);
@@ -52,9 +52,10 @@ public final class CommandSpans implements CommandTracer {
   private final AtomicBoolean warned = new AtomicBoolean();
 
   /**
-   * Traces a part of all commands.
+   * Creates a tracer that samples a fraction of commands.
    *
-   * @param ratio from 0 to 1. Clients and replicas with the same one trace the same commands
+   * @param ratio the fraction, from 0 to 1. Clients and replicas with the same ratio trace the same
+   *     commands
    */
   public CommandSpans(OpenTelemetry telemetry, double ratio) {
     if (!(ratio >= 0 && ratio <= 1)) {
@@ -65,7 +66,10 @@ public final class CommandSpans implements CommandTracer {
     this.below = (long) (ratio * Long.MAX_VALUE);
   }
 
-  /** As the SDK's sampler by trace id decides: with the same ratio it keeps all that this takes. */
+  /**
+   * Returns true if the command is sampled. The SDK's trace id sampler with the same ratio keeps
+   * all such commands.
+   */
   @Override
   public boolean traces(Nonce nonce, long sequence) {
     return Math.abs(CommandIds.low(nonce, sequence)) < below;
@@ -107,7 +111,7 @@ public final class CommandSpans implements CommandTracer {
         if (failure instanceof ConsensusException known) {
           span.setAttribute(OUTCOME, known.outcome().name().toLowerCase(Locale.ROOT));
         }
-        span.setAttribute(ERROR, failure.getClass().getName()); // its text may be the user's
+        span.setAttribute(ERROR, failure.getClass().getName()); // the message may be user data
         span.setStatus(StatusCode.ERROR);
       }
       span.end();
@@ -169,7 +173,7 @@ public final class CommandSpans implements CommandTracer {
         .setAttribute(SEQUENCE, command.sequence());
   }
 
-  /** What the program's own span processors throw must not stop a replica. */
+  /** Logs only the first failure. An exception from a span processor must not stop the replica. */
   private void warn(RuntimeException e) {
     if (warned.compareAndSet(false, true)) {
       LOG.warn("a span of a command was lost, later ones may be, too: {}", e.toString());

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Commands in the traces of the program around them.
+ * API: OpenTelemetry tracing of commands.
  *
  * <p>Starting point: {@link io.quorate.opentelemetry.CommandSpans}.
  */
