@@ -1,10 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: The Raft backend: one leader at a time orders the log, and a majority of disks keeps it.
+ * API: The Raft backend. One leader at a time orders the log, and a majority of replicas stores it
+ * on disk.
  *
  * <p>Starting points: {@link io.quorate.raft.RaftConfig}, then the messages in {@code message},
- * then {@code protocol.RaftReplica}, which says who handles which.
+ * then {@code protocol.RaftReplica}, which dispatches them.
  */
 @NullMarked
 package io.quorate.raft;

@@ -16,12 +16,12 @@ import io.quorate.raft.protocol.RaftReplica;
 import io.quorate.raft.protocol.log.HardState;
 import java.util.List;
 
-/** The Raft backend: makes replicas of one configuration. Safe for several threads. */
+/** The Raft backend, which creates replicas with the same settings. Thread-safe. */
 public final class RaftBackend implements Backend {
   private final RaftConfig config;
   private final MessageCodec codec = new RaftCodec();
 
-  /** A backend whose replicas are configured alike. */
+  /** Creates a backend whose replicas use the given settings. */
   public RaftBackend(RaftConfig config) {
     this.config = config;
   }
@@ -67,7 +67,7 @@ public final class RaftBackend implements Backend {
     return alone(self, found, 0);
   }
 
-  /** As if this replica had been elected once more, by nobody but itself. */
+  /** Forces a single-member group, as if this replica had elected itself in a new term. */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     byte[] hardState = found.hardState();

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Raft as the runtime sees it.
+ * Internal: Connects Raft to the runtime.
  *
  * <p>Starting point: {@link io.quorate.raft.backend.RaftBackend}.
  */

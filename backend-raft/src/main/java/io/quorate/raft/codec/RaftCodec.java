@@ -64,9 +64,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft's messages as protobuf heads with entries and snapshot bytes beside them. Stateless, safe
- * for several threads. What it decodes is well-formed: entries are whole, dense, and of no later
- * term than their sender's.
+ * Encodes Raft messages as a protobuf header with entries or snapshot bytes attached. Stateless and
+ * thread-safe. Decoding verifies that entries are intact, contiguous, and not from a later term
+ * than the sender's.
  */
 public final class RaftCodec implements MessageCodec {
   private static final int SHA256_BYTES = 32;

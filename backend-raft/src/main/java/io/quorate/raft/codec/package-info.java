@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Raft's messages as bytes.
+ * Internal: The wire format of Raft messages.
  *
  * <p>Starting point: {@link io.quorate.raft.codec.RaftCodec}; the schema is {@code
  * quorate/raft/v1/raft.proto}.

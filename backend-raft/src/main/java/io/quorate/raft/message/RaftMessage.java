@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one Raft replica may say to another. Each message may be lost, repeated, delayed and
- * overtaken; each says what the sender knew when it left.
+ * A message between Raft replicas. Messages may be lost, duplicated, delayed or reordered, so each
+ * reflects only the sender's state at the time it was sent.
  */
 public sealed interface RaftMessage extends ProtocolMessage {
 
@@ -24,15 +24,15 @@ public sealed interface RaftMessage extends ProtocolMessage {
     return true;
   }
 
-  /** How a leader is found. */
+  /** A leader election message. */
   sealed interface OfElection extends RaftMessage {}
 
-  /** Only the leader of the term can do something about it. */
+  /** A message that only the leader of the term handles. */
   sealed interface ToLeader extends RaftMessage {}
 
   /**
-   * Would you vote for me in {@code term + 1}? Changes nothing at either end (dissertation §9.6).
-   * Needs nothing durable.
+   * Asks whether the receiver would vote for the sender in {@code term + 1} (dissertation §9.6). It
+   * changes no persistent state on either side and waits for no write.
    */
   record PreVote(long term, long lastSlot, long lastTerm) implements OfElection {
     @Override
@@ -42,9 +42,9 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Answer to {@link PreVote}; no promise.
+   * The reply to {@link PreVote}. It does not bind the voter.
    *
-   * @param forTerm the term that was asked about
+   * @param forTerm the term for which the pre-vote was requested
    */
   record PreVoteReply(long term, long forTerm, boolean granted) implements OfElection {
     @Override
@@ -54,10 +54,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Vote for me (§5.2). The candidate's term and its vote for itself are durable.
+   * Requests a vote (§5.2). Sent after the candidate's term and its own vote are durable.
    *
-   * @param transfer the old leader asked for this election, so that voters need not wait until they
-   *     have missed it (dissertation §3.10)
+   * @param transfer true if the previous leader requested this election, so voters need not wait
+   *     for their election timeout (dissertation §3.10)
    * @param nonce random for each start of the candidate; 0 from earlier releases
    */
   record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
@@ -74,9 +74,9 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Answer to {@link RequestVote}; if granted, term and vote are durable.
+   * The reply to {@link RequestVote}. A vote is sent only after the term and the vote are durable.
    *
-   * @param nonce that of the request; 0 from earlier releases, and if the terms differ
+   * @param nonce the request's nonce; 0 from earlier releases, or if the terms differ
    */
   record VoteReply(long term, boolean granted, long nonce) implements OfElection {
     /** A reply without a nonce. */
@@ -91,23 +91,23 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * The leader's log from {@code prevSlot + 1} on; without entries, a heartbeat (§5.3). Needs
-   * nothing durable beyond the leader's term: its own disk works at the same time.
+   * The AppendEntries request, which is a heartbeat if it has no entries (§5.3). Only the leader's
+   * term must be durable before it is sent: the leader writes the entries in parallel.
    *
-   * @param prevSlot slot before the first entry
-   * @param prevTerm term of the entry there
-   * @param prevHash its chain hash, null if the leader does not have it at hand
-   * @param commit the leader's commit slot
-   * @param round number of the leader's last heartbeat round; echoed, so that it proves leadership
+   * @param prevSlot the slot before the first entry (prevLogIndex)
+   * @param prevTerm the term of the entry in that slot (prevLogTerm)
+   * @param prevHash the chain hash of that entry, or null if the leader does not have it in memory
+   * @param commit the leader's commit slot (leaderCommit)
+   * @param round the leader's latest heartbeat round, which followers echo to confirm leadership
    *     for reads
-   * @param quorumAgeNanos at most this long ago a majority still confirmed the leader; {@link
-   *     Long#MAX_VALUE} when it does not know
-   * @param echoedRound highest round that the leader knows this follower to have echoed; 0 if it
-   *     does not say. The message so left after that echo, which the follower can date by its own
-   *     clock
-   * @param pauseNanos how much later than usual the leader's next sign of life comes; 0: it does
-   *     not, see {@link io.quorate.core.quorum.Quiescence}
-   * @param entries dense from {@code prevSlot + 1}
+   * @param quorumAgeNanos an upper bound on the time since a majority last confirmed the leader, or
+   *     {@link Long#MAX_VALUE} if unknown
+   * @param echoedRound the highest round that the leader has seen this follower echo, or 0 if
+   *     omitted. The message was sent after that echo, so the follower can bound its age with its
+   *     own clock
+   * @param pauseNanos the extra delay before the next heartbeat, or 0 for none; see {@link
+   *     io.quorate.core.quorum.Quiescence}
+   * @param entries contiguous entries starting at {@code prevSlot + 1}
    */
   record Append(
       long term,
@@ -121,7 +121,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
       long pauseNanos,
       List<Entry> entries)
       implements RaftMessage {
-    /** A message that announces no pause. */
+    /** Creates a message that announces no pause. */
     public Append(
         long term,
         long prevSlot,
@@ -145,7 +145,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
           entries);
     }
 
-    /** A message that says nothing of echoes, either. */
+    /** Creates a message with no pause and no echoed round. */
     public Append(
         long term,
         long prevSlot,
@@ -168,13 +168,16 @@ public sealed interface RaftMessage extends ProtocolMessage {
       return !entries.isEmpty();
     }
 
-    /** A sign of life alone: all logs agree at slot 0. Others tell whether earlier ones arrived. */
+    /**
+     * Returns true only for a heartbeat at slot 0, where all logs match. Other requests check that
+     * earlier entries have arrived, so they should stay in order.
+     */
     @Override
     public boolean mayOvertake() {
       return prevSlot == 0 && entries.isEmpty();
     }
 
-    /** Last slot that the message speaks of. */
+    /** Returns the slot of the last entry, or {@code prevSlot} for a heartbeat. */
     public long throughSlot() {
       return prevSlot + entries.size();
     }
@@ -199,21 +202,21 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * The sender's log agrees with the leader's up to {@code match}, and that much is durable there.
-   * Cumulative.
+   * A successful AppendEntries reply: the sender's log is durable and matches the leader's up to
+   * {@code match}. Acknowledgements are cumulative.
    *
-   * @param diskFull whether its disk has room for hardly more than votes
-   * @param votesLost whether the sender may have forgotten a vote in a later term; then the leader
+   * @param diskFull whether the sender's disk has free space for little more than votes
+   * @param votesLost whether the sender may have lost a vote in a later term; if so, the leader
    *     uses {@code match} only to send further entries, not to commit
    */
   record AppendOk(long term, long match, long round, boolean diskFull, boolean votesLost)
       implements ToLeader {
-    /** The answer of a replica that remembers its votes. */
+    /** Creates a reply from a replica that has not lost its votes. */
     public AppendOk(long term, long match, long round, boolean diskFull) {
       this(term, match, round, diskFull, false);
     }
 
-    /** The answer of a replica with room. */
+    /** Creates a reply from a replica that has free disk space and has not lost its votes. */
     public AppendOk(long term, long match, long round) {
       this(term, match, round, false);
     }
@@ -225,13 +228,14 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * The sender has no entry of {@code prevTerm} at {@code prevSlot}. Promises nothing.
+   * A failed AppendEntries reply: the sender has no entry of {@code prevTerm} at {@code prevSlot}.
+   * It acknowledges no entries.
    *
-   * @param prevSlot as in the {@link Append} that is refused
-   * @param hintSlot last slot at which the sender's log may still agree: the highest up to {@code
-   *     prevSlot} whose term is not above the one asked for
-   * @param hintTerm term of the sender's entry there
-   * @param lastSlot end of the sender's log
+   * @param prevSlot the value from the rejected {@link Append}
+   * @param hintSlot the last slot at which the logs may still match: the highest slot up to {@code
+   *     prevSlot} whose term is at most {@code prevTerm}
+   * @param hintTerm the term of the sender's entry at {@code hintSlot}
+   * @param lastSlot the last slot of the sender's log
    */
   record AppendReject(
       long term, long prevSlot, long hintSlot, long hintTerm, long lastSlot, long round)
@@ -242,7 +246,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Whoever you believe to lead, or to be: the sender knows of a later term. */
+  /** Notifies the receiver that its term is out of date. */
   record StaleTerm(long term) implements RaftMessage {
     @Override
     public String name() {
@@ -250,7 +254,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Part of a snapshot, in place of entries that the leader no longer has (§7). */
+  /** The InstallSnapshot request: one chunk of a snapshot that replaces compacted entries (§7). */
   record SnapshotChunk(long term, SnapshotRef snapshot, long offset, byte[] bytes)
       implements RaftMessage {
     @Override
@@ -270,8 +274,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Where the next chunk must begin; what lies before is written. A complete snapshot is
-   * acknowledged by {@link AppendOk} once the log is durably behind it.
+   * Acknowledges the snapshot bytes before {@code nextOffset}. A complete snapshot is acknowledged
+   * with {@link AppendOk} once it is durably installed.
    */
   record SnapshotAck(long term, String snapshotId, long nextOffset) implements ToLeader {
     @Override
@@ -280,7 +284,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Campaign now: your log is complete and I have stopped proposing (dissertation §3.10). */
+  /**
+   * Asks the receiver to start an election immediately. The leader has stopped proposing, and the
+   * receiver's log is up to date (dissertation §3.10).
+   */
   record TimeoutNow(long term) implements RaftMessage {
     @Override
     public String name() {
@@ -288,7 +295,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Which slot must I have applied to serve reads that arrived before this left (§8, §6.4)? */
+  /**
+   * Requests the slot that a follower must apply before it serves the reads it has received so far
+   * (§8, dissertation §6.4).
+   */
   record ReadIndex(long term, long requestId) implements ToLeader {
     @Override
     public String name() {
@@ -296,7 +306,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Answer to {@link ReadIndex}, after a round that began when the question had arrived. */
+  /**
+   * The reply to {@link ReadIndex}, confirmed by a heartbeat round started after the request
+   * arrived.
+   */
   record ReadIndexReply(long term, long requestId, long slot) implements RaftMessage {
     @Override
     public String name() {
@@ -305,10 +318,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * My disk may have lost entries that I acknowledged: forget what you know of my log, and tell me
-   * how far I must have yours before I may count as a voter again.
+   * Reports that the sender may have lost acknowledged entries. The leader resets the sender's
+   * matchIndex and replies with the slot that the sender must reach before it votes again.
    *
-   * @param nonce drawn at this start of the sender, so that no older answer can pass for this one
+   * @param nonce random for each start of the sender, to detect stale replies
    */
   record RepairQuery(long term, long nonce) implements ToLeader {
     @Override
@@ -317,7 +330,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Answer to {@link RepairQuery}: the end of the leader's log. */
+  /** The reply to {@link RepairQuery}, with the last slot of the leader's log. */
   record RepairGoal(long term, long nonce, long lastSlot) implements RaftMessage {
     @Override
     public String name() {
@@ -326,10 +339,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * My disk was lost, and with it what I voted: which term are you in? Changes nothing, so any
-   * member may ask any other, whatever their terms.
+   * Requests the receiver's term after the sender has lost its disk, and with it its votes. It
+   * changes no state, so any member may send it to any other, regardless of their terms.
    *
-   * @param nonce drawn at this start of the sender, so that no older answer can pass for this one
+   * @param nonce derived from a random value for each start of the sender, to detect stale replies
    */
   record TermQuery(long term, long nonce) implements RaftMessage {
     @Override
@@ -338,7 +351,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
   }
 
-  /** Answer to {@link TermQuery}: the sender's own term. */
+  /** The reply to {@link TermQuery}, with the sender's current term. */
   record TermReply(long term, long nonce) implements RaftMessage {
     @Override
     public String name() {
@@ -347,10 +360,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * These entries of my log are damaged on my disk: send me those that you have. From any member to
-   * any other.
+   * Requests copies of entries that are damaged on the sender's disk. Any member may send it to any
+   * other.
    *
-   * @param slots what is damaged, ascending
+   * @param slots the damaged slots, in ascending order
    */
   record FetchEntries(long term, List<FaultySlot> slots) implements RaftMessage {
     @Override
@@ -360,14 +373,15 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Answer to {@link FetchEntries}, or to a part of it: what stands in none of the lists may
-   * follow, or is to be asked for again.
+   * A full or partial reply to {@link FetchEntries}. Slots in none of the lists either follow in
+   * another reply or must be requested again.
    *
-   * @param entries what the sender has
-   * @param absent what the sender certainly does not have, and will not acknowledge in this term or
-   *     an earlier one
-   * @param damaged what is damaged at the sender, too, or what it cannot tell: says nothing
-   * @param compacted what lies before the beginning of the sender's log: a snapshot stands for it
+   * @param entries the requested entries that the sender has
+   * @param absent entries that the sender definitely lacks, and will not acknowledge in this or an
+   *     earlier term
+   * @param damaged entries that are also damaged on the sender, or that it may have lost; the
+   *     receiver can conclude nothing from these
+   * @param compacted entries that the sender has replaced with a snapshot
    */
   record FetchReply(
       long term,
@@ -386,15 +400,14 @@ public sealed interface RaftMessage extends ProtocolMessage {
       return false;
     }
 
-    /** Whether it says nothing at all. */
+    /** Returns true if all lists are empty. */
     public boolean isEmpty() {
       return entries.isEmpty() && absent.isEmpty() && damaged.isEmpty() && compacted.isEmpty();
     }
   }
 
   /**
-   * To the leader: an entry of mine is damaged, and others have only a snapshot in its place; send
-   * me one that reaches it.
+   * Asks the leader for a snapshot that covers a damaged entry which another replica has compacted.
    */
   record SnapshotWanted(long term, long slot) implements ToLeader {
     @Override

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What Raft replicas say to each other.
+ * Internal: The messages that Raft replicas exchange.
  *
  * <p>Starting point: {@link io.quorate.raft.message.RaftMessage}.
  */

@@ -20,32 +20,31 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Makes a replica trustworthy again that has forgotten what it told the others: it asks the leader
- * where its log ends, and counts as a voter again once it durably has all of that. Whatever was
- * committed with the help of its lost entries is among them, since the leader of a term has
- * everything committed, and everything it may yet commit on the strength of an old acknowledgement
- * was in its log when it answered.
+ * Recovers a replica that has lost acknowledged entries or votes. The replica asks the leader for
+ * its last slot, and votes again once its own log is durable up to that slot. This covers every
+ * entry committed with a lost acknowledgement: the leader has all committed entries, and any entry
+ * it may still commit with an old acknowledgement was in its log when it replied.
  *
- * <p>If its promises were lost, it does not know whom it voted for. Whoever else had a vote was in
- * the term of that vote already, and a campaign of its own has ended with its memory, unless
- * somebody had joined it, who is then in its term. So once every other member has told its term, no
- * vote of this replica can matter in a later one; and in the current one, which has its leader, it
- * votes no more.
+ * <p>A replica that has lost its hard state does not know how it voted. Any other candidate it
+ * voted for had already entered the term of that vote. Its own campaign ended with the loss, unless
+ * another replica joined it and therefore entered its term. So once every other member has reported
+ * its term, no lost vote can affect a later term. The current term already has a leader, and the
+ * replica does not vote in it again.
  *
- * <p>A candidate that loses its own disk no longer reports its term, and those who elected it may
- * have answered before they voted. So every voter is asked again after the last first answer.
+ * <p>A candidate that loses its own disk no longer reports its term, and its voters may have
+ * replied before they voted. So after all voters have replied once, each is queried again.
  *
- * <p>Only the voters are asked. A joining or removed member may be a candidate according to its own
+ * <p>Only voters are queried. A joining or removed member may be a candidate according to its own
  * log, but cannot win once the others have committed an entry of the leader's term and the latest
- * configuration. The replica waits for that commit, in which it does not count itself.
+ * configuration. The replica waits for that commit, in which it is not counted.
  *
- * <p>What is forgotten stands in the hard state until then: a restart changes nothing.
+ * <p>The hard state records the loss until recovery completes, so a restart cannot skip recovery.
  *
  * <p>Rule: Vote only with a whole log. Rule: Hear all terms before voting again. Rule: Ask the
  * voters of a committed configuration. Rule: Ask twice after a lost disk.
  */
 final class HeadRepair {
-  /** For how many signs of life a leader may be wrong about the end of this log. */
+  /** Heartbeat intervals of rejected appends after which the leader is queried again. */
   private static final int PATIENCE = 10;
 
   private final RaftLog log;
@@ -66,9 +65,9 @@ final class HeadRepair {
   private long agreed;
 
   /**
-   * Nothing is known yet.
+   * Creates the recovery state for one start of the replica.
    *
-   * @param nonce random, so that answers from before this start do not fit
+   * @param nonce a random value, so that replies from before this start are ignored
    */
   HeadRepair(RaftLog log, SoftState state, long nonce, long repeatNanos) {
     this.log = log;
@@ -78,9 +77,10 @@ final class HeadRepair {
   }
 
   /**
-   * The leader spoke, and the log agrees with its log up to {@code through}, −1: not where the
-   * leader believes. That is cleared up within a few messages, unless an acknowledgement from
-   * before the loss came to the leader after the question: then it is asked again.
+   * Handles a message from the leader. The logs match up to {@code through}, which is −1 if the
+   * message was rejected. A mismatch is normally resolved within a few messages. It persists if an
+   * acknowledgement from before the loss reached the leader after the query, so the query is then
+   * repeated.
    */
   void onLeader(NodeId leader, long through, Now now, Effects out) {
     if (state.headCertain()) {
@@ -110,7 +110,7 @@ final class HeadRepair {
     }
   }
 
-  /** Who has not told its term, though it must. */
+  /** Returns the voters that have yet to confirm their term. */
   private List<NodeId> silent() {
     if (log.memory() != Memory.PROMISES_LOST) {
       return List.of();
@@ -139,7 +139,7 @@ final class HeadRepair {
         && configurations.current().quorumHolds(voter -> !voter.equals(state.self()));
   }
 
-  /** The leader answered. */
+  /** Records the slot that this replica must reach, as reported by the leader. */
   void onGoal(NodeId from, RepairGoal answer, Effects out) {
     if (state.headCertain() || answer.nonce() != nonce || goalTerm == log.term()) {
       out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked, or it was answered"));
@@ -150,7 +150,7 @@ final class HeadRepair {
     agreed = 0;
   }
 
-  /** Another member told its term; if that is later, this replica has entered it by now. */
+  /** Handles a term report. If the term was higher, this replica has already entered it. */
   void onTerm(NodeId from, TermReply answer, Effects out) {
     long round = answer.nonce() - nonce; // how many had answered when the query was sent
     if (state.headCertain() || round < 0 || round > answered.size()) {
@@ -166,9 +166,9 @@ final class HeadRepair {
   }
 
   /**
-   * Whether the replica has just become certain of its log.
+   * Completes recovery if possible, and returns true if this call completed it.
    *
-   * <p>Looks only at what is durable: what is in memory alone could be lost again.
+   * <p>Only durable entries count, because entries in memory could be lost again.
    */
   boolean completes(Effects out) {
     NodeId leader = state.leader();
@@ -181,7 +181,7 @@ final class HeadRepair {
       return false;
     }
     if (log.memory() == Memory.PROMISES_LOST && log.votedFor() == null) {
-      log.vote(leader); // whoever had the vote of this term, nobody else gets it
+      log.vote(leader); // prevents a second vote in this term
     }
     log.remember(Memory.WHOLE);
     state.headCertain(true);
@@ -189,7 +189,7 @@ final class HeadRepair {
     return true;
   }
 
-  /** What it waits for, for people. */
+  /** Describes what recovery is waiting for, for status reports. */
   String reason() {
     String lost =
         log.memory() == Memory.PROMISES_LOST
@@ -206,7 +206,7 @@ final class HeadRepair {
       return lost + ": it does not vote until the others have committed the leader's log";
     }
     if (!answered.containsAll(silent)) {
-      // The others only wait for these.
+      // The others cannot confirm until these voters have replied once.
       silent = silent.stream().filter(voter -> !answered.contains(voter)).toList();
     }
     return lost

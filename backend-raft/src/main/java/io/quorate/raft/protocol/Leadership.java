@@ -143,7 +143,8 @@ final class Leadership implements LeaderProtocol {
     }
     duties.commitTo(reached, out);
     if (reached >= firstSlotOfTerm) {
-      // Now commit covers all earlier terms. Rule: Commit an entry of your term before reading.
+      // The commit slot now covers all earlier terms. Rule: Commit an entry of your term before
+      // reading.
       heartbeats.startServing(now, out);
     }
     duties.answerMemberChange(out);

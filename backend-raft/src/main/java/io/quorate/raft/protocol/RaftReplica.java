@@ -89,7 +89,7 @@ public final class RaftReplica implements ReplicaCore {
   private long applied;
   private Now lastNow = new Now(0, 0);
 
-  /** Makes the core of one replica; it does nothing before {@link #restore}. */
+  /** Creates a replica, which is inactive until {@link #restore} is called. */
   public RaftReplica(Seat seat, RaftConfig config) {
     this.config = config;
     this.self = seat.self();
@@ -188,7 +188,7 @@ public final class RaftReplica implements ReplicaCore {
     router.announceMembers(log.configurations().current(), out);
   }
 
-  /** Requests damaged entries. A leader that cannot get them yields. */
+  /** Requests damaged entries. A leader that cannot get them gives up leadership. */
   private void repairLog(Now now, Effects out) {
     if (repair.deadlineNanos() <= now.monotonicNanos()) {
       entryRepair.tick(loads.next(), now, out);
@@ -200,7 +200,7 @@ public final class RaftReplica implements ReplicaCore {
         endLeadership(out);
         elections.follow(null, "an entry of its log is damaged, nobody else has it", now, out);
       }
-      log.flush(now, out); // a truncation is a write of its own
+      log.flush(now, out); // a truncation needs a separate write
       entryRepair.discard(out);
     } else if (leading != null && successor != null) {
       leading.duties().yieldTo(successor, now, out);
@@ -362,7 +362,7 @@ public final class RaftReplica implements ReplicaCore {
     elections.hearLeader(from, append.pauseNanos(), now, out);
     long through = appends.onAppend(from, append, now, out);
     if (append.quorumAgeNanos() != Long.MAX_VALUE && append.commit() <= log.commit()) {
-      // How long this message was under way is not known, only that it left after our echo.
+      // The message's delay is unknown, but it was sent after our echo.
       long left = echoes.notBeforeNanos(log.term(), append.echoedRound());
       state.freshAt(left - append.quorumAgeNanos());
     }
@@ -440,7 +440,7 @@ public final class RaftReplica implements ReplicaCore {
     }
   }
 
-  /** Takes part of a snapshot (§7), unless the log has what it holds. */
+  /** Stores a snapshot chunk (§7), unless the log already covers the snapshot. */
   private void onSnapshotChunk(NodeId from, SnapshotChunk chunk, Now now, Effects out) {
     elections.hearLeader(from, now, out);
     if (snapshots.onChunk(from, chunk, applied, out)) {

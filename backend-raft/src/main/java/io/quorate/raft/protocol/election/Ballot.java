@@ -7,7 +7,7 @@ import io.quorate.core.group.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The votes of one election, real or asked about. */
+/** The vote tally of one election or pre-vote. */
 final class Ballot {
   private final Configuration configuration;
   private final long term;
@@ -16,9 +16,9 @@ final class Ballot {
   private final List<NodeId> denied = new ArrayList<>();
 
   /**
-   * Nobody has voted yet.
+   * Creates an empty tally.
    *
-   * @param term the term that would begin
+   * @param term the term that the candidate wants to lead
    */
   Ballot(Configuration configuration, long term, boolean transfer) {
     this.configuration = configuration;
@@ -34,7 +34,10 @@ final class Ballot {
     return transfer;
   }
 
-  /** Counts a vote. One that was given stands; who denied it may have missed the leader since. */
+  /**
+   * Counts a vote. A grant is final, but a rejection is not: the voter may lose contact with the
+   * leader and then grant its vote.
+   */
   void count(NodeId voter, boolean grant) {
     denied.remove(voter);
     if (!granted.contains(voter)) {
@@ -54,7 +57,7 @@ final class Ballot {
     return configuration.quorumHolds(granted::contains);
   }
 
-  /** Whether it can no longer be won. */
+  /** Returns true if the voters that have not rejected the candidate are too few for a quorum. */
   boolean lost() {
     return !configuration.quorumHolds(voter -> !denied.contains(voter));
   }

@@ -24,16 +24,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Votes for others and campaigns for itself. Says when an election is won; what a leader then does
- * is not its business.
+ * Leader election, for both voters and candidates (§5.2). The caller takes over once an election is
+ * won.
  *
- * <p>Invariant: there is a ballot exactly while this replica is a pre-candidate or candidate.
+ * <p>Invariant: a ballot exists exactly while this replica is a pre-candidate or candidate.
  */
 public final class Elections {
-  /** Election timeouts that a replica with damaged entries or a full disk waits longer. */
+  /** Extra election timeouts that a replica with damaged entries or a full disk waits. */
   private static final long UNFIT_WAITS = 2;
 
-  /** How often the wait for the answers to one campaign may double. */
+  /** Maximum number of times the election timeout doubles after unanswered campaigns. */
   private static final int BACK_OFF_MAX = 3;
 
   private final RaftConfig config;
@@ -54,9 +54,9 @@ public final class Elections {
   private @Nullable Ballot ballot;
 
   /**
-   * Works on the given log and state.
+   * Creates the election state for one start of the replica.
    *
-   * @param nonce random, so that votes requested before this start are not counted
+   * @param nonce a random value, so that votes requested before this start are not counted
    */
   public Elections(
       RaftConfig config,
@@ -75,10 +75,10 @@ public final class Elections {
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
-  /** Begins to wait for a leader; a group of one has none to wait for. */
+  /** Starts the election timer. It expires immediately if this replica is the only voter. */
   public void start(Now now) {
     if (config.safeguards().leaseReads()) {
-      // A lease may rest on a promise that was made before the restart (§6.4.1).
+      // A lease may depend on a heartbeat acknowledged before the restart (dissertation §6.4.1).
       state.contact(now.monotonicNanos());
     }
     boolean alone = configuration().quorumHolds(state.self()::equals);
@@ -88,15 +88,15 @@ public final class Elections {
     }
   }
 
-  /** When this replica will campaign unless it hears a leader. */
+  /** Returns the time at which the election timer expires. */
   public long deadlineNanos() {
     return state.phase() == Phase.LEADER ? Long.MAX_VALUE : deadlineNanos;
   }
 
   /**
-   * Waits anew, for a random time, so that candidates do not meet again and again (§5.2); longer
-   * with damaged entries or a full disk, so that somebody without is elected first, and after
-   * campaigns that nobody answered in time, since answers may be long under way.
+   * Resets the election timer to a random timeout, to avoid repeated split votes (§5.2). A replica
+   * with damaged entries or a full disk waits longer, so that a healthy one is elected first. The
+   * timeout also grows after unanswered campaigns, because replies may be slow.
    */
   public void restartTimer(Now now) {
     boolean unfit = !log.faulty().isEmpty() || state.diskFull();
@@ -124,15 +124,15 @@ public final class Elections {
     announce(out);
   }
 
-  /** Follows the leader of the current term, who just spoke (§5.2). */
+  /** Records a message from the current term's leader and follows that leader (§5.2). */
   public void hearLeader(NodeId from, Now now, Effects out) {
     hearLeader(from, 0, now, out);
   }
 
   /**
-   * Follows the leader of the current term, who just spoke (§5.2).
+   * Records a message from the current term's leader and follows that leader (§5.2).
    *
-   * @param pauseNanos how much later than usual it will speak again
+   * @param pauseNanos the extra delay before the leader's next heartbeat
    */
   public void hearLeader(NodeId from, long pauseNanos, Now now, Effects out) {
     Check.that(
@@ -160,9 +160,9 @@ public final class Elections {
   }
 
   /**
-   * The wait is over: campaigns if this replica may.
+   * Handles an election timeout by starting a campaign, if this replica is eligible.
    *
-   * @param diskStalled whether its own vote could not be made durable in good time
+   * @param diskStalled whether the disk is too slow to persist this replica's own vote in time
    */
   public void onTimeout(boolean diskStalled, Now now, Effects out) {
     if (mayHaveOverslept(now)) {
@@ -173,13 +173,13 @@ public final class Elections {
     unanswered = campaigned ? unanswered + 1 : 0;
     restartTimer(now);
     if (!mayCampaign(diskStalled, out)) {
-      if (state.leader() != null) { // else it would send clients there for ever
+      if (state.leader() != null) { // or it would redirect clients there forever
         follow(null, "heard no leader for the election timeout", now, out);
       }
       return;
     }
     if (state.phase() == Phase.CANDIDATE && !log.hardStateDurable()) {
-      return; // nobody was asked yet; a new term would only wait for the same disk
+      return; // no request has been sent yet, and a new term would wait for the same disk
     }
     if (config.safeguards().preVote()) {
       startPreVote(now, out);
@@ -188,7 +188,7 @@ public final class Elections {
     }
   }
 
-  /** Whether the leader may have spoken while this replica itself could not run. */
+  /** Returns true if a heartbeat may have arrived while this process was paused. */
   private boolean mayHaveOverslept(Now now) {
     return state.phase() == Phase.FOLLOWER
         && state.leader() != null
@@ -197,11 +197,13 @@ public final class Elections {
   }
 
   /**
-   * If the leader's process has died, nobody needs to wait for its silence: whoever lost its
-   * connection asks for pre-votes at once, and gives them. A living leader is heard again before
-   * long. Counts only for a leader that was followed for a while, so that connections which break
-   * again and again leave the group a leader in between; and not where leases rest on the wait
-   * (§6.4.1).
+   * Speeds up failover when the leader's process dies. A follower that loses its connection to the
+   * leader requests and grants pre-votes immediately. If the leader is alive, its heartbeats soon
+   * resume.
+   *
+   * <p>This applies only after following the leader for a full election timeout, so that flapping
+   * connections do not keep the group leaderless. It is disabled with lease reads, which depend on
+   * the timeout (dissertation §6.4.1).
    */
   public void onDisconnected(NodeId peer, Now now) {
     long nowNanos = now.monotonicNanos();
@@ -214,7 +216,7 @@ public final class Elections {
     }
   }
 
-  /** The leader asks this replica to take over (dissertation §3.10). */
+  /** Starts an election at the leader's request (dissertation §3.10). */
   public void onTimeoutNow(NodeId from, boolean diskStalled, Now now, Effects out) {
     if (mayCampaign(diskStalled, out)) {
       out.trace(new Trace.Noted("raft §3.10 transfer", from + " hands leadership over"));
@@ -279,20 +281,20 @@ public final class Elections {
   }
 
   /**
-   * Answers whether it would vote for the sender (dissertation §9.6); changes no term. Those who
-   * lose their leader at the same instant ask each other: whose log is longer goes on, of equals
-   * the first by name, so that they do not take votes from each other.
+   * Grants or rejects a pre-vote without changing the term (dissertation §9.6). If several
+   * followers become pre-candidates at once, only the one with the most up-to-date log continues,
+   * to avoid a split vote. Ties go to the lowest node ID.
    */
   public void onPreVote(NodeId from, PreVote question, Now now, Effects out) {
     if (from.equals(state.leader())
         && question.term() == log.term()
         && !config.safeguards().leaseReads()) {
-      state.missLeader(); // it no longer leads, whatever pause it announced
+      state.missLeader(); // it has stepped down, so its announced pause no longer applies
     }
     boolean covered = log.isCoveredBy(question.lastSlot(), question.lastTerm());
     boolean asks = state.phase() == Phase.PRE_CANDIDATE;
     boolean yields = covered && (isLonger(question) || from.compareTo(state.self()) < 0);
-    // An older question of its own may have no chance, for want of connections.
+    // Only a recent pre-vote takes priority: an older one may be unable to reach a majority.
     boolean insists = asks && !yields && now.monotonicNanos() - askedNanos < heartbeatNanos;
     String refusal = logAgainst(question.lastSlot(), question.lastTerm());
     if (question.term() < log.term()) {
@@ -308,7 +310,7 @@ public final class Elections {
     }
     out.send(new Outgoing(from, new PreVoteReply(log.term(), question.term() + 1, granted)));
     if (insists) {
-      out.send(new Outgoing(from, question())); // it may have heard the leader when it was asked
+      out.send(new Outgoing(from, question())); // it may still have had a leader the first time
     } else if (asks && granted && yields) {
       follow(null, from + " asks for votes, too", now, out);
       restartTimer(now);
@@ -316,7 +318,7 @@ public final class Elections {
     }
   }
 
-  /** What the logs say against a vote for somebody whose log ends so; null if nothing (§5.4.1). */
+  /** Returns why the election restriction (§5.4.1) forbids this vote, or null if it is allowed. */
   private @Nullable String logAgainst(long lastSlot, long lastTerm) {
     if (!state.headCertain()) {
       return "the voter may have lost the end of its own log";
@@ -333,7 +335,7 @@ public final class Elections {
     return question.lastTerm() != log.lastTerm() || question.lastSlot() != log.last();
   }
 
-  /** Takes an answer to its own question; may turn this replica into a candidate. */
+  /** Counts a pre-vote, and becomes a candidate once a majority has granted one. */
   public void onPreVoteReply(NodeId from, PreVoteReply reply, Now now, Effects out) {
     Ballot asked = ballot;
     if (asked == null || state.phase() != Phase.PRE_CANDIDATE || reply.forTerm() != asked.term()) {
@@ -349,9 +351,9 @@ public final class Elections {
   }
 
   /**
-   * Whether a request for a vote is to be refused without even looking at its term: its sender may
-   * be the only one who misses the leader (dissertation §4.2.3). Rule: Refuse candidates while the
-   * leader is heard.
+   * Returns true if a vote request must be rejected without adopting its term. The sender may be
+   * the only replica that has lost contact with the leader (dissertation §4.2.3). Rule: Refuse
+   * candidates while the leader is heard.
    */
   public boolean refusesUnheard(RequestVote question, Now now) {
     return !question.transfer()
@@ -371,7 +373,9 @@ public final class Elections {
         && state.heardLeaderWithin(promisedNanos, now.monotonicNanos());
   }
 
-  /** Votes, or not, in the current term (§5.2, §5.4.1); the answer leaves once it is durable. */
+  /**
+   * Grants or rejects a vote in the current term (§5.2, §5.4.1), and replies once it is durable.
+   */
   public void onRequestVote(NodeId from, RequestVote question, Now now, Effects out) {
     Check.that(question.term() == log.term(), "vote for %s in %s", question.term(), log.term());
     NodeId given = log.votedFor();
@@ -420,8 +424,8 @@ public final class Elections {
   }
 
   /**
-   * Something became durable; perhaps this replica's vote for itself. Only now are the others
-   * asked, so the wait for them begins anew: a slow disk must not use it up.
+   * Counts the candidate's own vote once it is durable. Vote requests are sent only at that point,
+   * so the election timer restarts: a slow disk must not use up the timeout.
    *
    * @return whether the election is won
    */
@@ -443,9 +447,9 @@ public final class Elections {
   }
 
   /**
-   * Becomes the leader of the term whose election was won.
+   * Becomes the leader after winning an election.
    *
-   * @return who voted for it
+   * @return the replicas that voted for this one
    */
   public List<NodeId> lead(Effects out) {
     Check.that(isWon(), "no election was won in term %s", log.term());
@@ -459,7 +463,7 @@ public final class Elections {
     return won.granted();
   }
 
-  /** Tells the runtime where this replica stands. */
+  /** Reports the current role, term and leader to the runtime. */
   public void announce(Effects out) {
     out.role(new RoleChange(state.role(), log.term(), state.leader(), state.reason()));
   }

@@ -5,31 +5,30 @@ package io.quorate.raft.protocol.election;
 import io.quorate.api.Role;
 
 /**
- * What a replica is doing in its term.
+ * The Raft state of a replica in its current term.
  *
  * <pre>
  * from           to             when
- * FOLLOWER       PRE_CANDIDATE  it heard no leader for the election timeout
- * FOLLOWER       CANDIDATE      its leader hands over to it
+ * FOLLOWER       PRE_CANDIDATE  the election timeout expires
+ * FOLLOWER       CANDIDATE      the leader transfers leadership to it
  * PRE_CANDIDATE  CANDIDATE      a majority would vote for it
- * PRE_CANDIDATE  FOLLOWER       a leader or a later term is heard, a majority would not vote for
- *                               it, or another one asks that has the better claim
+ * PRE_CANDIDATE  FOLLOWER       it sees a leader or a later term, loses the pre-vote, or another pre-candidate takes priority
  * CANDIDATE      LEADER         a majority voted for it
- * CANDIDATE      FOLLOWER       a leader or a later term is heard, or a majority refused its vote
- * CANDIDATE      PRE_CANDIDATE  the election timeout is over, and nobody has won
- * LEADER         FOLLOWER       a later term is heard, no majority is, or its disk fails it
+ * CANDIDATE      FOLLOWER       it sees a leader or a later term, or a majority rejects it
+ * CANDIDATE      PRE_CANDIDATE  the election timeout expires without a winner
+ * LEADER         FOLLOWER       it sees a later term, loses its quorum, or its disk fails
  * </pre>
  *
  * <p>Without pre-votes ({@code raft.pre-vote = false}) a follower becomes a candidate at once.
  */
 public enum Phase {
-  /** Takes entries from a leader, or waits for one. */
+  /** Receives entries from a leader, or waits for one. */
   FOLLOWER("follower", Role.FOLLOWER),
-  /** Asks whether an election would succeed; has spent no term on it. */
+  /** Requests pre-votes, without incrementing its term. */
   PRE_CANDIDATE("pre-candidate", Role.CANDIDATE),
-  /** Asks for votes in its own term. */
+  /** Requests votes in a term that it started. */
   CANDIDATE("candidate", Role.CANDIDATE),
-  /** Was elected in its term. */
+  /** Has won the election of its term. */
   LEADER("leader", Role.LEADER);
 
   private final String word;
@@ -40,12 +39,12 @@ public enum Phase {
     this.role = role;
   }
 
-  /** The word of the paper, for people. */
+  /** Returns the Raft name of this phase, for display. */
   public String word() {
     return word;
   }
 
-  /** The word of the framework. */
+  /** Returns the corresponding backend-independent role. */
   public Role role() {
     return role;
   }

@@ -13,7 +13,7 @@ public final class SoftState extends VolatileState {
   private Phase phase = Phase.FOLLOWER;
   private boolean headCertain = true;
 
-  /** A follower without a leader. */
+  /** Creates the state of a follower with no known leader. */
   public SoftState(NodeId self) {
     super(self);
   }
@@ -40,8 +40,8 @@ public final class SoftState extends VolatileState {
   }
 
   /**
-   * Whether the end of the log on disk is what this replica acknowledged. If not, it neither votes
-   * nor campaigns.
+   * Returns true if the log is known to contain every entry that this replica acknowledged.
+   * Otherwise the replica neither votes nor campaigns.
    */
   public boolean headCertain() {
     return headCertain;

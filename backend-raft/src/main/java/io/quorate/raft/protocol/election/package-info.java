@@ -1,10 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Who leads: terms, votes and the wish to be voted for (§5.2, §5.4.1; dissertation §3.10,
- * §4.2.3, §9.6).
+ * Internal: Leader election, including pre-vote (§5.2, §5.4.1; dissertation §3.10, §4.2.3, §9.6).
  *
- * <p>Starting points: {@link io.quorate.raft.protocol.election.Elections} and what it keeps in
+ * <p>Starting points: {@link io.quorate.raft.protocol.election.Elections} and its volatile state,
  * {@link io.quorate.raft.protocol.election.SoftState}.
  */
 @NullMarked

@@ -12,19 +12,19 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term and vote (Figure 2), and whether the replica has forgotten any of what it told the others.
+ * Term and vote (Figure 2), and whether the replica has lost acknowledged entries or votes.
  *
  * <pre>
  * encoded: 1 byte format, 8 bytes term, 1 byte length and UTF-8 of the vote, 4 bytes CRC32C
- * format 1: nothing is forgotten
+ * format 1: no data was lost
  * format 2: before the checksum 1 byte: 1 for {@link Memory#END_LOST}, 2 for {@link
  * Memory#PROMISES_LOST}
  * </pre>
  *
- * <p>Format 1 stands whenever it can: a release that knows no other must not take a replica for
- * whole that is not, and can go on with all others.
+ * <p>Format 1 is written whenever possible. A release that supports only format 1 can then read the
+ * state of a healthy replica, but cannot mistake a recovering replica for a healthy one.
  *
- * @param votedFor who got this replica's vote in {@code term}; null if nobody did
+ * @param votedFor the candidate that this replica voted for in {@code term}, or null
  */
 public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   private static final String STOPPED =
@@ -36,18 +36,18 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   private static final byte PROMISES_LOST = 2;
   private static final int NAME_AT = 10;
 
-  /** What a replica has before its first write. */
+  /** The state of a replica before its first write. */
   public static final HardState NONE = new HardState(0, null);
 
-  /** What a replica has whose disk was lost, and that must recover. */
+  /** The state of a replica that has lost its disk and must recover. */
   public static final HardState LOST = new HardState(0, null, Memory.PROMISES_LOST);
 
-  /** Of a replica that has forgotten nothing. */
+  /** Creates the state of a replica that has lost no data. */
   public HardState(long term, @Nullable NodeId votedFor) {
     this(term, votedFor, Memory.WHOLE);
   }
 
-  /** The bytes of this record. */
+  /** Serializes this record. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter().putByte(memory.isWhole() ? WHOLE : FORGETFUL);
     out.putLong(term).putName(votedFor == null ? "" : votedFor.value());
@@ -57,7 +57,7 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
     return out.putCrc32c().toBytes();
   }
 
-  /** Reads what {@link #encode} wrote; a record that is not whole halts the replica. */
+  /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static HardState decode(byte[] bytes) {
     Check.that(
         bytes.length >= NAME_AT + Integer.BYTES && (bytes[0] == WHOLE || bytes[0] == FORGETFUL),

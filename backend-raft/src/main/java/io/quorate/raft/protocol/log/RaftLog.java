@@ -18,12 +18,11 @@ import io.quorate.core.quorum.SnapshotInstaller;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term, vote and log of one replica. Changes are gathered and become one write at {@link #flush},
- * which also holds the messages back that promise something about them. Rule: Promise only what is
- * durable.
+ * The persistent state of one replica: term, vote and log. {@link #flush} batches changes into one
+ * write and holds back the messages that depend on them. Rule: Promise only what is durable.
  *
- * <p>Invariants: term and commit never decrease; the vote changes only from nobody to somebody
- * within a term; nothing at or below {@link #everCommitted} is ever truncated.
+ * <p>Invariants: the term and the commit slot never decrease; a vote never changes within a term;
+ * no entry at or below {@link #everCommitted} is ever truncated.
  */
 public final class RaftLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
@@ -36,16 +35,16 @@ public final class RaftLog implements SnapshotInstaller.Log {
   private long entryBytesSeen;
 
   /**
-   * An empty log.
+   * Creates an empty log.
    *
-   * @param seat configuration until the log or a snapshot says otherwise
-   * @param windowBytesMax how much of its end to hold in memory
+   * @param seat the initial configuration, used until the log or a snapshot provides one
+   * @param windowBytesMax the maximum size of the log tail kept in memory
    */
   public RaftLog(Configuration seat, long windowBytesMax) {
     this.entries = new EntryLog(seat, windowBytesMax);
   }
 
-  /** Takes up what the disk holds, and mends what a crash between two writes left behind. */
+  /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
   public void restore(DurableState state) {
     byte[] hard = state.hardState();
     HardState hardState = hard == null ? HardState.NONE : HardState.decode(hard);
@@ -63,25 +62,25 @@ public final class RaftLog implements SnapshotInstaller.Log {
       entries.ignoreCommitMarker(); // Rule: Trust no description of a log that lost its tail.
     }
     if (lastTerm() > term) {
-      // The snapshot of a later term was stored before the term was. No vote of that term can have
-      // left, since votes leave after the term is durable.
+      // A snapshot from a later term was stored before the term itself. No vote can have been sent
+      // in that term, because votes are sent only after the term is durable.
       term = lastTerm();
       votedFor = null;
       hardStateChanged = true;
     }
   }
 
-  /** Current term. */
+  /** Returns the current term. */
   public long term() {
     return term;
   }
 
-  /** Who has this replica's vote in the current term. */
+  /** Returns the candidate that this replica voted for in the current term, or null. */
   public @Nullable NodeId votedFor() {
     return votedFor;
   }
 
-  /** Enters a later term, in which nobody has the vote yet. */
+  /** Advances to a later term and clears the vote. */
   public void enterTerm(long later) {
     Check.that(later > term, "term %s is not after %s", later, term);
     term = later;
@@ -89,7 +88,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     hardStateChanged = true;
   }
 
-  /** Gives the vote of the current term away. */
+  /** Records this replica's vote in the current term. */
   public void vote(NodeId candidate) {
     NodeId before = votedFor;
     Check.that(
@@ -103,7 +102,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     }
   }
 
-  /** What this replica still knows of what it told the others. */
+  /** Returns whether this replica has lost acknowledged entries or votes. */
   public Memory memory() {
     return memory;
   }
@@ -116,13 +115,13 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return memory == Memory.PROMISES_LOST;
   }
 
-  /** Sets what this replica knows of what it told the others; durable with the next write. */
+  /** Records which state this replica has lost, if any. The next write persists it. */
   public void remember(Memory now) {
     memory = now;
     hardStateChanged = true;
   }
 
-  /** Whether term and vote, as they are now, are durable. */
+  /** Returns true if the current term and vote are durable. */
   public boolean hardStateDurable() {
     return !hardStateChanged && entries.hardStateDurable();
   }
@@ -137,22 +136,22 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return term;
   }
 
-  /** Term of the last slot. */
+  /** Returns the term of the last entry. */
   public long lastTerm() {
     return entries.lastEpoch();
   }
 
-  /** Slot before the first damaged entry that is not known to be committed. */
+  /** Returns the slot before the first damaged entry that is not known to be committed. */
   public long soundThrough() {
     return entries.soundThrough();
   }
 
-  /** Last slot that is known to be committed, in this run or an earlier one. */
+  /** Returns the highest slot known to be committed, including before a restart. */
   public long everCommitted() {
     return entries.everCommitted();
   }
 
-  /** Chain hash of the last slot. */
+  /** Returns the chain hash of the last entry. */
   public ChainHash lastHash() {
     return entries.lastHash();
   }
@@ -164,13 +163,13 @@ public final class RaftLog implements SnapshotInstaller.Log {
         && termAt(slot) != termThere;
   }
 
-  /** Term of a slot that {@link #has} confirms. */
+  /** Returns the term of a slot for which {@link #has} is true. */
   public long termAt(long slot) {
     return entries.epochAt(slot);
   }
 
   /**
-   * Whether a log that ends so is at least as up to date as this one (§5.4.1).
+   * Returns true if a log with the given last entry is at least as up to date as this one (§5.4.1).
    *
    * <p>Rule: Prefer the later term to the longer log.
    */
@@ -179,8 +178,9 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * The last slot up to {@code slot}, not before the base, whose term is at most {@code termMax}:
-   * where two logs may still agree (§5.3, backing up by terms).
+   * Returns the highest slot up to {@code slot} whose term is at most {@code termMax}, or the base
+   * if there is none. This skips whole terms when searching for the point where two logs match
+   * (§5.3).
    */
   public long lastSlotWithTermAtMost(long slot, long termMax) {
     long at = Math.min(slot, last());
@@ -190,7 +190,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return Math.max(at, base().slot());
   }
 
-  /** Appends an entry behind the last one. */
+  /** Appends an entry to the end of the log. */
   public void append(Entry entry) {
     Check.that(entry.epoch() <= term, "entry of term %s in term %s", entry.epoch(), term);
     entries.append(entry);
@@ -198,9 +198,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Forgets {@code slot} and all after it; an entry for {@code slot} must follow in the same step.
+   * Deletes the entries from {@code slot} on. The caller must append a new entry at {@code slot} in
+   * the same step.
    *
-   * @param hashBefore chain hash of the slot before
+   * @param hashBefore the chain hash of the preceding slot
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
     checkNotCommitted(slot);
@@ -216,9 +217,9 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Forgets a damaged entry that was never committed, and all after it.
+   * Deletes a damaged entry that was never committed, and all later entries.
    *
-   * @param before the log as it ends then
+   * @param before the new end of the log
    */
   public void discardFrom(long slot, LogHead before) {
     Check.that(before.slot() == slot - 1, "%s does not end before %s", before, slot);
@@ -243,7 +244,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     hardStateChanged = false;
   }
 
-  /** About how many entries fit into so many bytes, going by those seen. */
+  /** Estimates how many entries fit in {@code bytes}, from the average entry size so far. */
   public long entriesIn(long bytes) {
     return entriesSeen == 0 ? bytes : bytes / Math.max(1, entryBytesSeen / entriesSeen);
   }

@@ -37,7 +37,7 @@ public final class EntryRepair {
   private final RaftLog log;
   private final SoftState state;
   private final LogRepair repair;
-  // Who is certain not to have an entry, told to the leader of the current term.
+  // By slot, the replicas that reported the entry as absent to the leader of the current term.
   private final TreeMap<Long, TreeSet<NodeId>> nacks = new TreeMap<>();
   private long nackTerm;
   private long discardLoadId;
@@ -64,7 +64,7 @@ public final class EntryRepair {
     this.repair = repair;
   }
 
-  /** Whether entries of a leader are to be discarded, so that it must stop leading. */
+  /** Returns true if entries are about to be discarded, which requires a leader to step down. */
   public boolean mustDiscard() {
     return keep != null;
   }
@@ -79,13 +79,13 @@ public final class EntryRepair {
   }
 
   /**
-   * Takes what a peer has, and notes what it says of the rest.
+   * Repairs the entries that a peer sent, and handles those it reports as absent or compacted.
    *
-   * @param unneeded last slot that neither the state machine nor a follower needs from this log
+   * @param unneeded the last slot that neither the state machine nor a follower needs from this log
    */
   public void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out).forEach(entry -> nacks.remove(entry.slot()));
-    if (nackTerm != log.term()) { // what was said to the leader of another term is void
+    if (nackTerm != log.term()) { // nacks are valid for one term only
       nackTerm = log.term();
       nacks.clear();
     }
@@ -102,7 +102,9 @@ public final class EntryRepair {
     }
   }
 
-  /** An entry is part of a snapshot elsewhere, so it is committed; its bytes may be gone. */
+  /**
+   * Handles a slot that a peer has compacted. It is committed, but no copy of the entry may remain.
+   */
   private void onCompacted(NodeId from, FaultySlot slot, long unneeded, Effects out) {
     SnapshotRef own = log.snapshot();
     if (own != null && own.slot() >= slot.slot()) {
@@ -110,10 +112,10 @@ public final class EntryRepair {
     } else if (slot.slot() > unneeded) {
       repair.requestSnapshot(from, slot.slot(), out);
     }
-    // Else nobody waits for it, and the next snapshot of our own stands for it.
+    // Otherwise the entry is no longer needed, and the next local snapshot will cover it.
   }
 
-  /** Prepares to give up the lowest entry that cannot have been committed. */
+  /** Prepares to discard the first damaged entry past the commit slot if it was never committed. */
   private void discardIfCertain(long loadId, Effects out) {
     long slot = log.faulty().firstFrom(log.everCommitted() + 1);
     if (slot == Long.MAX_VALUE || !neverCommitted(slot) || discardLoadId != 0) {
@@ -131,7 +133,7 @@ public final class EntryRepair {
     }
   }
 
-  /** The entry before the one to be discarded was read back; false if the load was for another. */
+  /** Receives the entry that precedes the one to discard. Returns false for an unrelated load. */
   public boolean onLoaded(long loadId, List<Entry> entries) {
     if (loadId != discardLoadId) {
       return false;
@@ -147,8 +149,9 @@ public final class EntryRepair {
   }
 
   /**
-   * Whether those who may have the entry, this replica among them, are too few to have committed
-   * it: n − q + 1 others are certain that they do not have it, and never will in an earlier term.
+   * Returns true if the replicas that may have the entry, including this one, are too few to have
+   * committed it. That requires n − q + 1 others to confirm that they lack it and will never accept
+   * it in an earlier term.
    */
   private boolean neverCommitted(long slot) {
     TreeSet<NodeId> certain = nacks.get(slot);
@@ -159,7 +162,7 @@ public final class EntryRepair {
         && !log.configurations().current().quorumHolds(voter -> !certain.contains(voter));
   }
 
-  /** Discards what was prepared to be, now that this replica leads no more. */
+  /** Discards the selected entries, after this replica has stepped down. */
   public void discard(Effects out) {
     LogHead end = keep;
     keep = null;

@@ -17,12 +17,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Answers those whose entries are damaged, in any role.
+ * Serves repair requests from replicas with damaged entries, regardless of this replica's role.
  *
- * <p>What it says of an entry that it does not have is a promise: not in this term or an earlier
- * one will it acknowledge that entry. So such an answer leaves once the term is durable, like a
- * vote; and a replica whose own entry is damaged, or whose log may have lost its end, promises
- * nothing. Rule: Never deny a damaged entry.
+ * <p>Reporting an entry as absent is a promise never to acknowledge it in this or an earlier term.
+ * Like a vote, such a reply is sent only once the term is durable. A replica makes no such promise
+ * if its own copy is damaged or its log may have lost its tail. Rule: Never deny a damaged entry.
  */
 public final class EntrySupplier {
   private record Lending(long loadId, List<FaultySlot> wanted) {}
@@ -30,13 +29,13 @@ public final class EntrySupplier {
   private final RaftLog log;
   private final SoftState state;
   private final int bytesMax;
-  // One for each peer at most: whoever asks again is answered by the load that is under way.
+  // At most one load per peer. The load in progress also answers repeated requests.
   private final TreeMap<NodeId, Lending> lendings = new TreeMap<>();
 
   /**
-   * Lends from the given log.
+   * Creates a supplier that reads from the given log.
    *
-   * @param bytesMax most bytes of entries in one answer, but for a single larger one
+   * @param bytesMax the maximum size of the entries in one reply; a single entry may exceed it
    */
   public EntrySupplier(RaftLog log, SoftState state, int bytesMax) {
     this.log = log;
@@ -45,9 +44,9 @@ public final class EntrySupplier {
   }
 
   /**
-   * Answers what can be answered from memory; asks the disk for the rest.
+   * Replies from memory where possible, and loads the other entries from disk.
    *
-   * @param loadId names a load, in case one is needed
+   * @param loadId the ID to use if a load is needed
    */
   public void onFetch(NodeId from, FetchEntries question, long loadId, Effects out) {
     List<FaultySlot> onDisk = new ArrayList<>();
@@ -81,13 +80,13 @@ public final class EntrySupplier {
     }
   }
 
-  /** One load reads one dense range; what lies apart is asked for again. */
+  /** Returns true if the slot extends the contiguous range to load. The peer retries the others. */
   private boolean follows(List<FaultySlot> run, FaultySlot next) {
     return next.slot() <= log.written()
         && (run.isEmpty() || run.getLast().slot() + 1 == next.slot());
   }
 
-  /** Entries were read back; false if the load was not for anybody who asked. */
+  /** Sends loaded entries to the peer that requested them. Returns false for an unrelated load. */
   public boolean onLoaded(long loadId, List<Entry> entries, Effects out) {
     for (NodeId asker : lendings.keySet()) {
       Lending lending = lendings.get(asker);

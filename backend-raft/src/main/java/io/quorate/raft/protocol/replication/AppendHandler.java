@@ -21,24 +21,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's side of §5.3: makes its log the leader's, and acknowledges what is durable. Rule:
- * Truncate only what conflicts.
+ * The follower's side of AppendEntries (§5.3). It makes the local log match the leader's and
+ * acknowledges durable entries. Rule: Truncate only what conflicts.
  */
 public final class AppendHandler {
   private final RaftLog log;
   private final SoftState state;
 
-  /** Works on the given log. */
+  /** Creates a handler that appends to the given log. */
   public AppendHandler(RaftLog log, SoftState state) {
     this.log = log;
     this.state = state;
   }
 
   /**
-   * Takes entries, or a heartbeat, of the current term's leader.
+   * Handles entries or a heartbeat from the current term's leader.
    *
-   * @return last slot up to which the log is now known to agree with the leader's; −1 if the
-   *     message was rejected
+   * @return the slot up to which the log is now known to match the leader's, or −1 if the message
+   *     was rejected
    */
   public long onAppend(NodeId from, Append message, Now now, Effects out) {
     long prev = message.prevSlot();
@@ -56,11 +56,11 @@ public final class AppendHandler {
       log.release(new Outgoing(from, ok(sound, message)));
       log.flush(now, out);
     } else {
-      // What is durable already need not wait for the disk, so that a slow one costs no reads.
+      // Acknowledge entries that are already durable now, so that a slow disk does not delay reads.
       long match = Math.min(through, log.durable());
       send(from, ok(match, message), out);
     }
-    // Never beyond what this message proves: later slots may hold another leader's entries.
+    // Commit only as far as this message verifies: later slots may hold another leader's entries.
     long commit = Math.min(message.commit(), through);
     if (commit > log.commit()) {
       log.commitTo(commit);
@@ -79,9 +79,9 @@ public final class AppendHandler {
   }
 
   /**
-   * Whether the leader has another entry where this replica knows one to be committed. The leader
-   * of a term has all that is committed (§5.4.3), so members of the group have lost their memory,
-   * and acknowledged writes with it: what is left of them here must stay.
+   * Returns true if the leader's log conflicts with an entry that this replica knows is committed.
+   * By Leader Completeness (§5.4.3), this means that other members have lost data, including
+   * acknowledged writes. The local copy of those writes must be preserved.
    */
   private boolean forgets(NodeId leader, Append message, Effects out) {
     long slot = message.prevSlot();
@@ -152,7 +152,7 @@ public final class AppendHandler {
         out);
   }
 
-  /** Sends at once, unless the term itself is still on its way to the disk. */
+  /** Sends a message as soon as the current term is durable. */
   private void send(NodeId to, RaftMessage message, Effects out) {
     if (log.hardStateDurable()) {
       out.send(new Outgoing(to, message));

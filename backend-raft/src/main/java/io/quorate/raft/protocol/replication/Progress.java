@@ -15,27 +15,27 @@ import java.util.Locale;
 /**
  * The leader's nextIndex and matchIndex for one follower (Figure 2), with flow control.
  *
- * <p>Invariants: match &lt; next; match never decreases unless the follower says that its disk lost
- * entries; a transfer exists exactly in mode {@code SNAPSHOT}.
+ * <p>Invariants: {@code match < next}; match never decreases unless the follower reports lost
+ * entries; a snapshot transfer exists exactly in mode {@code SNAPSHOT}.
  */
 public final class Progress extends Follower {
   /**
-   * How a follower is fed.
+   * The replication mode of a follower.
    *
    * <pre>
    * from       to         when
-   * PROBE      REPLICATE  it voted for this leader, or acknowledges all before the next slot
-   * REPLICATE  PROBE      it rejects, or its disk has lost entries
+   * PROBE      REPLICATE  it voted for this leader, or acknowledges all slots before nextIndex
+   * REPLICATE  PROBE      it rejects an append, or its disk has lost entries
    * any        SNAPSHOT   the next slot is no longer in the log
    * SNAPSHOT   PROBE      it has the snapshot
    * </pre>
    */
   public enum Mode {
-    /** Where its log agrees is not known: one message at a time. */
+    /** The last matching slot is unknown, so the leader sends one message at a time. */
     PROBE,
-    /** Its log agrees, as far as is known: messages follow each other without waiting. */
+    /** The logs are believed to match, so the leader pipelines messages. */
     REPLICATE,
-    /** What it needs is no longer in the log. */
+    /** The follower needs entries that have been compacted. */
     SNAPSHOT
   }
 
@@ -55,7 +55,7 @@ public final class Progress extends Follower {
     this.inFlight = new InFlight(config.appendsInFlightMax(), config.appendBytesInFlightMax());
   }
 
-  /** How it is fed. */
+  /** Returns the replication mode. */
   public Mode mode() {
     return mode;
   }
@@ -80,17 +80,17 @@ public final class Progress extends Follower {
     return !votesLost;
   }
 
-  /** Next slot to be sent. */
+  /** Returns the next slot to send (nextIndex). */
   public long next() {
     return next;
   }
 
-  /** Its log is taken to agree until it says otherwise; before anything was sent. */
+  /** Assumes that the logs match until the follower rejects an append. Call before sending any. */
   void expectAgreement() {
     mode = Mode.REPLICATE;
   }
 
-  /** Whether entries may be sent to it now. */
+  /** Returns true if flow control allows sending more entries. */
   boolean maySend() {
     return switch (mode) {
       case PROBE -> !probing && loadId == 0;
@@ -99,12 +99,12 @@ public final class Progress extends Follower {
     };
   }
 
-  /** Whether entries are on their way behind which a sign of life must not wait. */
+  /** Returns true if enough bytes are in flight to delay a heartbeat queued behind them. */
   boolean isCrowded() {
     return probing ? inFlight.isCrowd(probeBytes) : inFlight.isCrowd();
   }
 
-  /** A message with entries up to {@code lastSlot} left. */
+  /** Records that entries up to {@code lastSlot} were sent. */
   void sent(long lastSlot, long sizeBytes) {
     Check.that(lastSlot >= next, "sent up to %s, next is %s", lastSlot, next);
     if (mode == Mode.PROBE) {
@@ -116,7 +116,7 @@ public final class Progress extends Follower {
     }
   }
 
-  /** Entries for it are being read back from the log. */
+  /** Records the ID of the disk read in progress for this follower, or 0 for none. */
   void loading(long id) {
     loadId = id;
   }
@@ -125,7 +125,7 @@ public final class Progress extends Follower {
     return loadId == id;
   }
 
-  /** Its log is durable up to {@code slot} and agrees with ours. */
+  /** Records that the follower's log is durable and matches the leader's up to {@code slot}. */
   void acknowledge(long slot) {
     match = Math.max(match, slot);
     inFlight.acknowledge(slot);
@@ -150,7 +150,7 @@ public final class Progress extends Follower {
     }
   }
 
-  /** Looks for the place where the logs agree, beginning before {@code probeNext}. */
+  /** Starts probing for the last matching slot, beginning just before {@code probeNext}. */
   void probe(long probeNext) {
     mode = Mode.PROBE;
     probing = false;
@@ -160,7 +160,6 @@ public final class Progress extends Follower {
     next = Math.max(probeNext, match + 1);
   }
 
-  /** Sends it a snapshot. */
   void sendSnapshot(SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
     mode = Mode.SNAPSHOT;
     probing = false;
@@ -169,7 +168,7 @@ public final class Progress extends Follower {
     startSnapshot(snapshot, chunkBytes, now, out);
   }
 
-  /** It lost entries that it had acknowledged. */
+  /** Resets matchIndex after the follower has lost acknowledged entries. */
   public void forgetMatch() {
     match = 0;
     countedMatch = 0;

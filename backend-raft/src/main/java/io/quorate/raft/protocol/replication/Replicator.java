@@ -28,8 +28,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of §5.3: sends each follower what it lacks, as fast as it takes it, without
- * waiting for the leader's own disk. Lives as long as one leadership.
+ * The leader's side of AppendEntries (§5.3), for one term. It sends each follower its missing
+ * entries as fast as flow control allows, without waiting for the leader's own disk.
  */
 public final class Replicator {
   private final RaftConfig config;
@@ -54,9 +54,9 @@ public final class Replicator {
   }
 
   /**
-   * Whoever has just voted for this leader is there, and most likely has the same log: the first
-   * commands follow the first entry at once, not a round trip and a sync later. One that has
-   * another log rejects them, and is probed no later than it would have been.
+   * Skips probing for the followers that just voted for this leader, which are reachable and
+   * probably have the same log. This saves the first commands a round trip and an fsync. A follower
+   * with a different log rejects them, and is probed no later than it would have been otherwise.
    */
   public void expectAgreement(List<NodeId> voted) {
     for (Progress follower : followers.all()) {
@@ -66,7 +66,7 @@ public final class Replicator {
     }
   }
 
-  /** Sends new entries to all followers that can take them. */
+  /** Sends new entries to all followers, subject to flow control. */
   public void replicate(Now now, Effects out) {
     for (int i = 0; i < followers.all().size(); i++) {
       replicateTo(followers.all().get(i), now, out);
@@ -84,7 +84,7 @@ public final class Replicator {
         return;
       }
       if (from < log.window().firstSlot()) {
-        if (log.faulty().at(from) == null) { // else it waits for the repair
+        if (log.faulty().at(from) == null) { // a damaged entry must be repaired first
           startLoad(follower, out);
         }
         return;
@@ -102,7 +102,9 @@ public final class Replicator {
     follower.sent(message.throughSlot(), sizeBytes);
   }
 
-  /** Followers that are equally far get the very same message, so that it is encoded once. */
+  /**
+   * Builds an Append. Followers at the same slot share one instance, so it is encoded only once.
+   */
   private Append build(long from, Now now) {
     Append built = lastBuilt;
     if (built != null
@@ -146,11 +148,11 @@ public final class Replicator {
   }
 
   /**
-   * Sends an Append without entries to every follower. It carries the commit slot and the round,
-   * and checks that earlier entries have arrived, so it cannot overtake them. While many bytes are
-   * in flight, a second one that only names the leader goes ahead.
+   * Sends an empty Append to every follower. It carries the commit slot and the round, and checks
+   * that earlier entries have arrived, so it cannot overtake them. If many bytes are in flight, an
+   * additional heartbeat without that check is sent ahead of them.
    *
-   * @param pauseNanos how much later than usual the next one comes
+   * @param pauseNanos the extra delay before the next heartbeat
    */
   public void heartbeat(long pauseNanos, Now now, Effects out) {
     for (int i = 0; i < followers.all().size(); i++) {
@@ -159,7 +161,7 @@ public final class Replicator {
       if (follower.mode() != Progress.Mode.SNAPSHOT && compacted && !followers.isPaused(follower)) {
         startSnapshot(follower, now, out);
       }
-      // Whoever waits for a snapshot can only be told that the leader lives: slot 0 always agrees.
+      // A follower that needs a snapshot gets a heartbeat at slot 0, where all logs match.
       boolean waits = follower.mode() == Progress.Mode.SNAPSHOT || compacted;
       long prev = waits ? 0 : follower.next() - 1;
       ChainHash hash = prev == 0 ? ChainHash.ROOT : log.hashAt(prev);
@@ -171,7 +173,7 @@ public final class Replicator {
     }
   }
 
-  /** A follower's log is durable and agrees up to {@code ok.match}. */
+  /** Advances the follower's matchIndex and sends it further entries. */
   public void onAppendOk(Progress follower, AppendOk ok, Now now, Effects out) {
     // A follower acknowledges in our term only what we sent in our term, and we never truncate.
     Check.that(ok.match() <= log.last(), "match %s beyond the end %s", ok.match(), log.last());
@@ -184,7 +186,7 @@ public final class Replicator {
       if (follower.match() >= log.base().slot()) {
         follower.probe(follower.match() + 1);
       } else if (follower.match() >= sending.slot()) {
-        // It was silent for so long that the log was cut again behind a newer one.
+        // The follower was unresponsive for so long that the log was compacted past this snapshot.
         startSnapshot(follower, now, out);
       }
     }
@@ -192,7 +194,7 @@ public final class Replicator {
     replicateTo(follower, now, out);
   }
 
-  /** A follower's log does not agree at {@code reject.prevSlot} (§5.3). */
+  /** Lowers the follower's nextIndex and retries after a failed consistency check (§5.3). */
   public void onAppendReject(Progress follower, AppendReject reject, Now now, Effects out) {
     follower.heard(now);
     follower.echoed(reject.round());
@@ -209,7 +211,7 @@ public final class Replicator {
               follower.node(), reject.name(), "speaks of slot " + reject.prevSlot() + ", is late"));
       return;
     }
-    // The hint may be beyond what our own log says of that term; take the lower of both.
+    // Back up further if our own entries at the hint have a later term than the follower's.
     long agreed =
         reject.hintSlot() < log.base().slot()
             ? reject.hintSlot()
@@ -238,7 +240,7 @@ public final class Replicator {
     out.load(id, follower.next(), through, config.pipeline().appendBytesMax());
   }
 
-  /** Entries for a follower that lags were read back; false if the load was not for one. */
+  /** Sends loaded entries to a lagging follower. Returns false for an unrelated load. */
   public boolean onLoaded(long loadId, List<Entry> entries, Now now, Effects out) {
     for (Progress follower : followers.all()) {
       if (loadId != 0 && follower.isLoading(loadId)) {
@@ -274,8 +276,8 @@ public final class Replicator {
   }
 
   /**
-   * An entry of a follower is damaged, and whoever it asked has only a snapshot in its place. What
-   * it acknowledged before counts again once the snapshot has arrived.
+   * Sends a snapshot to a follower whose damaged entry has been compacted elsewhere. Its earlier
+   * acknowledgements count again once the snapshot has arrived.
    */
   public void onSnapshotWanted(Progress follower, long slot, Now now, Effects out) {
     SnapshotRef snapshot = log.snapshot();
@@ -288,7 +290,9 @@ public final class Replicator {
     }
   }
 
-  /** A chunk was read. */
+  /**
+   * Sends a snapshot chunk read from disk, or restarts the transfer if the snapshot was replaced.
+   */
   public void onChunkRead(Event.SnapshotChunk chunk, Now now, Effects out) {
     NodeId to = chunk.to();
     Progress follower = followers.find(to);
