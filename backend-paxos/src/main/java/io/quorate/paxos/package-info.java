@@ -3,14 +3,15 @@
 /**
  * API: The Multi-Paxos backend; see {@code docs/protocol/paxos.md}.
  *
- * <p>Paxos decides slots one by one, in any order. The log that all protocols here share is dense,
- * and each entry names by hash all that stands before it. Both hold, by three decisions:
+ * <p>Paxos decides slots independently and in any order, but the log that all backends share is a
+ * hash chain without gaps. Three design decisions reconcile the two:
  *
  * <ul>
- *   <li>A value is a sealed entry. Accepting one that links to the log accepts all before it; one
- *       beyond a gap is accepted by itself, and waits in the acceptor's hard state until the gap is
- *       filled. A leader counts each slot, so a slot can be decided before an earlier one.
- *   <li>What is decided counts, and is applied, once everything before it is decided, too.
+ *   <li>A value is a complete log entry, including its predecessor's hash. Accepting an entry that
+ *       links to the log also accepts all earlier entries. An entry after a gap is accepted on its
+ *       own and kept in the acceptor's hard state until the gap is filled. The leader counts votes
+ *       per slot, so a slot can be decided before an earlier one.
+ *   <li>A decided slot is committed and applied only when all earlier slots are decided.
  *   <li>A new leader that finds a gap fills it with a no-op. No value after the gap can have been
  *       committed, so those slots get no-ops, too.
  * </ul>

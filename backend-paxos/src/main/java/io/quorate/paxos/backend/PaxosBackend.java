@@ -17,12 +17,12 @@ import io.quorate.paxos.protocol.PaxosReplica;
 import io.quorate.paxos.protocol.log.HardState;
 import java.util.List;
 
-/** The Paxos backend: makes replicas of one configuration. Safe for several threads. */
+/** The Paxos backend, which creates replicas with the same settings. Thread-safe. */
 public final class PaxosBackend implements Backend {
   private final PaxosConfig config;
   private final MessageCodec codec = new PaxosCodec();
 
-  /** A backend whose replicas are configured alike. */
+  /** Creates a backend whose replicas use the given settings. */
   public PaxosBackend(PaxosConfig config) {
     this.config = config;
   }
@@ -48,7 +48,8 @@ public final class PaxosBackend implements Backend {
   }
 
   /**
-   * Others must be enough for both phases: it promises and accepts nothing until it has recovered.
+   * Returns the hard state for a replica that has lost its disk. The other replicas must form a
+   * quorum for both phases, because this one counts in neither until it has recovered.
    */
   @Override
   public byte[] afterLostDisk(int members) throws CannotRecover {
@@ -78,7 +79,10 @@ public final class PaxosBackend implements Backend {
     return alone(self, found, 0);
   }
 
-  /** As if this replica had won one more ballot, with nobody's promise but its own. */
+  /**
+   * Forces a single-member group, as if this replica had won a new ballot with only its own
+   * promise.
+   */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     byte[] hardState = found.hardState();

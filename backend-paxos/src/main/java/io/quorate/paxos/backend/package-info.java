@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Paxos as the runtime sees it.
+ * Internal: Connects Paxos to the runtime.
  *
  * <p>Starting point: {@link io.quorate.paxos.backend.PaxosBackend}.
  */

@@ -59,14 +59,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Paxos' messages as protobuf heads with entries and snapshot bytes beside them. Stateless, safe
- * for several threads. What it decodes is well-formed: numbers are possible, entries are whole and
- * of no later ballot than their message's.
+ * Encodes Paxos messages as a protobuf header with entries or snapshot bytes attached. Stateless
+ * and thread-safe. Decoding verifies that numbers are in range, and that entries are intact and not
+ * from a later ballot than the message.
  */
 public final class PaxosCodec implements MessageCodec {
   private static final int SHA256_BYTES = 32;
 
-  /** A codec. */
+  /** Creates a codec. */
   public PaxosCodec() {}
 
   @Override

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What Paxos replicas say, as bytes.
+ * Internal: The wire format of Paxos messages.
  *
  * <p>Starting point: {@link io.quorate.paxos.codec.PaxosCodec}.
  */

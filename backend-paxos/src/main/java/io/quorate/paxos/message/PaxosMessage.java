@@ -8,8 +8,8 @@ import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
 
 /**
- * What Paxos replicas say to each other. Each comment says who sends it to whom, and what is
- * durable by then.
+ * A message between Paxos replicas. Each type documents its sender, its receiver, and any state
+ * that must be durable before it is sent.
  */
 public sealed interface PaxosMessage extends ProtocolMessage {
   /** The attempt in a {@link Prepare} or {@link Promise} of a release that does not send one. */
@@ -28,19 +28,20 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     return true;
   }
 
-  /** Only the leader of the ballot says so. */
+  /** A message that only the leader of the ballot sends. */
   sealed interface OfLeader extends PaxosMessage {}
 
-  /** Only the leader of the ballot can do something about it. */
+  /** A message that only the leader of the ballot handles. */
   sealed interface ToLeader extends PaxosMessage {}
 
   /**
-   * Phase 1a, proposer to acceptors: asks for a promise to accept nothing in earlier ballots, and
-   * for all that was accepted. Promises nothing itself.
+   * Phase 1a, proposer to acceptors: requests a promise to reject earlier ballots, and a report of
+   * the accepted values. The proposer itself makes no promise yet.
    *
-   * @param last slot of the proposer's log
-   * @param commit everything up to this slot is decided, as far as the proposer knows
-   * @param insists the last leader wants it so: acceptors that still hear that one answer, too
+   * @param last the last slot of the proposer's log
+   * @param commit the slot up to which the proposer knows the log to be decided
+   * @param insists true for a leadership transfer: acceptors promise even if they are still in
+   *     contact with the previous leader
    * @param attempt identifies this attempt to win the ballot, also across restarts
    */
   record Prepare(long ballot, long last, long commit, boolean insists, long attempt)
@@ -52,20 +53,20 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * What an acceptor has accepted for one slot.
+   * An acceptor's vote for one slot.
    *
-   * @param in ballot in which it was accepted last
-   * @param epoch ballot in which the entry was sealed: with the slot it names the entry
-   * @param whole whether the acceptor still has the entry; if not, its disk has damaged it
+   * @param in the latest ballot in which the entry was accepted
+   * @param epoch the ballot in which the entry was created; slot and epoch identify an entry
+   * @param whole true if the acceptor's copy is intact, false if it is damaged on disk
    */
   record Vote(long slot, long in, long epoch, boolean whole) {}
 
   /**
-   * Phase 1b, acceptor to proposer: the promise, durable, and what was accepted.
+   * Phase 1b, acceptor to proposer: a durable promise, with the acceptor's votes.
    *
-   * @param commit everything up to this slot is decided
-   * @param commitEpoch of the entry there
-   * @param votes for slots after that, ascending
+   * @param commit the slot up to which the log is decided
+   * @param commitEpoch the epoch of the entry at {@code commit}
+   * @param votes the votes for later slots, in ascending order
    * @param attempt copied from the {@link Prepare} that this answers
    */
   record Promise(long ballot, long commit, long commitEpoch, List<Vote> votes, long attempt)
@@ -77,19 +78,19 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Acceptor to a proposer, of whatever phase: no.
+   * Acceptor to proposer: rejects a request of either phase (a nack).
    *
-   * @param ballot that is refused
-   * @param promised the ballot that it must exceed; less than {@code ballot} if another reason
-   *     stands against it for now
+   * @param ballot the rejected ballot
+   * @param promised the ballot that the proposer must exceed; less than {@code ballot} if the
+   *     request was rejected for another, temporary reason
    */
   record Outbid(long ballot, long promised) implements PaxosMessage {}
 
   /**
-   * Phase 2a, leader to acceptors: entries to be accepted in its ballot. Dense.
+   * Phase 2a, leader to acceptors: proposes contiguous entries in the leader's ballot.
    *
-   * @param parentEpoch of the entry before the first of them
-   * @param commit everything up to this slot is decided
+   * @param parentEpoch the epoch of the entry that precedes them
+   * @param commit the slot up to which the log is decided
    */
   record Accept(long ballot, long parentEpoch, long commit, List<Entry> entries)
       implements OfLeader {
@@ -110,38 +111,38 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Phase 2b, acceptor to leader: what is accepted in this ballot, durable.
+   * Phase 2b, acceptor to leader: reports the slots durably accepted in this ballot.
    *
-   * @param through everything up to here, as the leader has it
-   * @param beyond further slots, behind a gap
-   * @param round last sign of life that it answers
-   * @param diskFull whether there is room for hardly more than promises
+   * @param through the slot up to which the acceptor's log matches the leader's
+   * @param beyond additional slots accepted after a gap
+   * @param round the heartbeat round that this message acknowledges, or 0
+   * @param diskFull whether the disk has free space for little more than promises
    */
   record Accepted(long ballot, long through, List<Long> beyond, long round, boolean diskFull)
       implements ToLeader {}
 
   /**
-   * Leader to all: it lives, and this is decided.
+   * Leader to all: a heartbeat, which also announces the decided slots.
    *
-   * @param last slot of the leader's log
-   * @param commit everything up to this slot is decided
-   * @param round number of this sign of life
-   * @param quorumAgeNanos how long ago a quorum confirmed that the leader led; {@link
-   *     Long#MAX_VALUE}: not yet
-   * @param echoedRound last round that the receiver is known to have answered
+   * @param last the last slot of the leader's log
+   * @param commit the slot up to which the log is decided
+   * @param round the sequence number of this heartbeat
+   * @param quorumAgeNanos the time since a quorum last confirmed the leader, or {@link
+   *     Long#MAX_VALUE} if none has yet
+   * @param echoedRound the last round that the receiver is known to have acknowledged
    */
   record Alive(
       long ballot, long last, long commit, long round, long quorumAgeNanos, long echoedRound)
       implements OfLeader {}
 
   /**
-   * A follower to its leader, or a proposer to an acceptor that has promised it the ballot: wants
-   * entries.
+   * Requests a range of entries. Sent by a follower to its leader, or by a proposer to an acceptor
+   * that has promised its ballot.
    */
   record Fetch(long ballot, long from, long through) implements PaxosMessage {}
 
   /**
-   * Acceptor to proposer: accepted entries that were asked for, ascending, not always dense.
+   * Acceptor to proposer: the requested entries, in ascending order and possibly with gaps.
    *
    * @param commit the sender's commit slot when it read the entries; later ones are only votes.
    *     {@link Long#MAX_VALUE} from an older release, which does not send it
@@ -163,7 +164,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     }
   }
 
-  /** Leader to follower: part of a snapshot, since the entries are no longer there. */
+  /** Leader to follower: one chunk of a snapshot that replaces compacted entries. */
   record SnapshotChunk(long ballot, SnapshotRef snapshot, long offset, byte[] bytes)
       implements OfLeader {
     @Override
@@ -177,35 +178,35 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     }
   }
 
-  /** Follower to leader: what lies before {@code nextOffset} is written. */
+  /** Follower to leader: acknowledges the snapshot bytes before {@code nextOffset}. */
   record SnapshotAck(long ballot, String snapshotId, long nextOffset) implements ToLeader {}
 
   /**
-   * Follower to leader: an entry of mine is damaged that I have yet to apply, and others have only
-   * a snapshot in its place.
+   * Follower to leader: requests a snapshot, because an unapplied entry is damaged locally and
+   * another replica has compacted it.
    */
   record SnapshotWanted(long ballot, long slot) implements ToLeader {}
 
-  /** Leader to the one that is to lead after it, which has the whole log. */
+  /** Leader to successor: transfers leadership once the successor has the entire log. */
   record TakeOver(long ballot) implements OfLeader {}
 
-  /** Follower to leader: up to which slot must a read have applied? */
+  /** Follower to leader: requests the slot that must be applied before serving a read. */
   record ReadIndex(long ballot, long requestId) implements ToLeader {}
 
-  /** The answer. */
+  /** The reply to {@link ReadIndex}. */
   record ReadIndexReply(long ballot, long requestId, long slot) implements OfLeader {}
 
-  /** The entry of a slot, by the ballot in which it was sealed. */
+  /** Identifies an entry by its slot and the ballot in which it was created. */
   record Place(long slot, long epoch) {}
 
-  /** A replica whose disk has damaged entries, to any other: do you have them? */
+  /** Any replica to any other: requests copies of entries that are damaged on the sender's disk. */
   record Mend(long ballot, List<Place> wanted) implements PaxosMessage {}
 
   /**
-   * The answer.
+   * The reply to the repair request {@link Mend}.
    *
-   * @param base up to here the sender has a snapshot instead
-   * @param entries those of them that the sender has, as many as fit
+   * @param base the slot up to which the sender has compacted its log
+   * @param entries the requested entries that the sender has, up to the message size limit
    */
   record Mended(long ballot, long base, List<Entry> entries) implements PaxosMessage {
     @Override
@@ -219,14 +220,17 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     }
   }
 
-  /** A replica that has forgotten what it promised or accepted, to all others: what do you know? */
+  /**
+   * A recovery request from a replica that has lost promises or accepted entries. It asks for the
+   * receiver's highest ballot and, from the leader, the last slot.
+   */
   record Recall(long ballot, long nonce) implements PaxosMessage {}
 
   /**
-   * The answer.
+   * The reply to the recovery request {@link Recall}.
    *
-   * @param ballot the highest that it knows of
-   * @param last slot of the leader's log; −1 from anybody else
+   * @param ballot the highest ballot that the sender has promised or requested
+   * @param last the last slot of the leader's log, or −1 if the sender is not the leader
    */
   record Recollection(long ballot, long nonce, long last) implements PaxosMessage {}
 }

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What Paxos replicas say to each other.
+ * Internal: The messages that Paxos replicas exchange.
  *
  * <p>Starting point: {@link io.quorate.paxos.message.PaxosMessage}.
  */

@@ -16,7 +16,7 @@ import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.protocol.log.PaxosLog;
 
-/** The acceptor: promises ballots, and accepts what comes in them. */
+/** The acceptor role: promises ballots (phase 1b) and accepts proposals (phase 2b). */
 final class Acceptor {
   private final PaxosLog log;
   private final SoftState state;
@@ -26,15 +26,18 @@ final class Acceptor {
     this.state = state;
   }
 
-  /** Whether it could promise this ballot to this proposer: not if another one has it. */
+  /**
+   * Returns true if the ballot is higher than the promised one, or already promised to this
+   * proposer.
+   */
   boolean isFree(NodeId from, long ballot) {
     return ballot > log.promised()
         || (ballot == log.promised() && from.equals(log.promisedTo()) && !state.leads());
   }
 
   /**
-   * Phase 1b: promises, and tells all that was accepted. Rule: Promise only what is durable. Rule:
-   * One proposer a ballot.
+   * Phase 1b: promises the ballot and reports the votes for undecided slots. Rule: Promise only
+   * what is durable. Rule: One proposer a ballot.
    */
   void promise(NodeId from, Prepare question) {
     log.promise(question.ballot(), from);
@@ -51,14 +54,14 @@ final class Acceptor {
   }
 
   /**
-   * Phase 2b: accepts entries of the present ballot's leader, and says so once they are durable.
+   * Phase 2b: accepts entries from the current leader, and acknowledges them once they are durable.
    * Rule: Accept nothing below the promise.
    */
   void accept(NodeId from, Accept message, boolean mute, Now now, Effects out) {
     long parentEpoch = message.parentEpoch();
     for (Entry entry : message.entries()) {
       if (log.contradicts(entry.slot(), entry.epoch())) {
-        // A leader has everything decided, so members have lost their memory, and writes with it.
+        // A leader must have every decided entry, so other members have lost acknowledged writes.
         out.standAside(
             Forgotten.at(
                 entry.slot(), log.epochAt(entry.slot()), from, "one of epoch " + entry.epoch()));
@@ -74,7 +77,7 @@ final class Acceptor {
     }
   }
 
-  /** Answers a sign of life; at once if the disk owes nothing. */
+  /** Acknowledges a heartbeat as soon as the hard state is durable. */
   void echo(NodeId from, long ballot, long round, Effects out) {
     Accepted answer = accepted(ballot, round);
     if (log.hardStateDurable()) {

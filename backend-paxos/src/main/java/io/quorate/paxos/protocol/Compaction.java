@@ -14,7 +14,7 @@ import java.util.List;
 final class Compaction {
   private final PaxosLog log;
 
-  /** Where the log is to be cut as soon as nobody needs it, oldest first. */
+  /** Pending compaction points, oldest first. Each waits until its entries are no longer needed. */
   private final List<SnapshotRef> due = new ArrayList<>();
 
   Compaction(PaxosLog log) {
@@ -22,9 +22,9 @@ final class Compaction {
   }
 
   /**
-   * A snapshot was taken.
+   * Compacts the log after a snapshot has been saved.
    *
-   * @param pinned last slot that may be cut for the sake of those who are sent snapshots
+   * @param pinned the last slot that snapshot transfers in progress allow to be dropped
    */
   void compact(SnapshotRef saved, boolean diskFull, long pinned) {
     SnapshotRef before = log.snapshot();

@@ -211,7 +211,7 @@ final class Leader implements LeaderProtocol {
     }
   }
 
-  /** The heartbeat also tells the learners which slots are decided. */
+  /** Sends heartbeats, which also notify the learners of decided slots. */
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
     long round = heartbeats.round();

@@ -20,8 +20,8 @@ import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.List;
 
 /**
- * The learner: hears from the leader what is decided, and asks for what it has missed. Rule: Learn
- * only what was accepted in the leader's ballot.
+ * The learner role: learns from the leader which slots are decided, and fetches missing entries.
+ * Rule: Learn only what was accepted in the leader's ballot.
  */
 final class Learner {
   private final PaxosLog log;
@@ -31,7 +31,7 @@ final class Learner {
   private final long repeatNanos;
   private long ballot;
 
-  /** What the leader had when it was heard before: by now it should be here. */
+  /** The leader's last slot as of the previous heartbeat. It should have arrived by now. */
   private long expected;
 
   private long askedFrom;
@@ -51,7 +51,9 @@ final class Learner {
             this::onInstalled);
   }
 
-  /** Everything up to {@code commit} is decided; what of it is here can be applied. */
+  /**
+   * Advances the commit slot towards {@code commit}, as far as the log was accepted in this ballot.
+   */
   void learn(long inBallot, long commit, Effects out) {
     long known = Math.min(commit, log.through(inBallot));
     if (known > log.commit()) {
@@ -60,11 +62,11 @@ final class Learner {
     }
   }
 
-  /** The leader lives. */
+  /** Handles a heartbeat, and fetches entries that are overdue. */
   void onAlive(NodeId leader, Alive message, Now now, Effects out) {
     learn(message.ballot(), message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // How long the message was under way is not known, only that it left after our answer.
+      // The message's delay is unknown, but it was sent after our acknowledgement.
       long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }
@@ -87,7 +89,7 @@ final class Learner {
     out.send(new Outgoing(leader, new Fetch(ballot, askedFrom, expected)));
   }
 
-  /** Entries were accepted; if they had been asked for, asks for the next. */
+  /** Continues a catch-up in progress once the requested entries have been accepted. */
   void onAccepted(NodeId leader, Now now, Effects out) {
     if (askedFrom == 0 || ballot != log.promised() || log.through(ballot) < askedFrom) {
       return;
@@ -99,9 +101,9 @@ final class Learner {
   }
 
   /**
-   * Takes a part of a snapshot, unless the log has what it holds.
+   * Stores a snapshot chunk, unless the log already covers the snapshot.
    *
-   * @param applied last slot that the state machine has applied
+   * @param applied the last slot that the state machine has applied
    */
   void onChunk(NodeId from, SnapshotChunk chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();

@@ -49,14 +49,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Paxos replica, which is proposer, acceptor and learner: compares ballots, and hands each
- * message to the role that it is for. Each step ends with at most one write, which holds back what
- * may leave only after it.
+ * One Paxos replica, acting as proposer, acceptor and learner. It compares ballots and dispatches
+ * each message to its role. A step ends with at most one write, which holds back the messages that
+ * depend on it.
  *
- * <p>Invariant: there is a {@link Leader} exactly while the replica leads the promised ballot.
+ * <p>Invariant: a {@link Leader} exists exactly while the replica leads the promised ballot.
  */
 public final class PaxosReplica implements ReplicaCore {
-  /** Slots that a proposer may have to learn before it leads. */
+  /** Maximum number of decided slots by which a proposer may lag and still get a promise. */
   private static final long LAG_MAX = 1024;
 
   private final PaxosConfig config;
@@ -77,7 +77,7 @@ public final class PaxosReplica implements ReplicaCore {
   private long applied;
   private Now lastNow = new Now(0, 0);
 
-  /** Makes the core of one replica; it does nothing before {@link #restore}. */
+  /** Creates a replica, which is inactive until {@link #restore} is called. */
   public PaxosReplica(Seat seat, PaxosConfig config) {
     PaxosConfig.Timing timing = config.timing();
     PaxosConfig.Pipeline pipeline = config.pipeline();
@@ -189,8 +189,8 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   /**
-   * Takes repaired entries. One that no replica has intact, and no quorum has had, is skipped by
-   * the next leader.
+   * Handles a repair reply. If no replica has an intact copy of an entry and no quorum accepted it,
+   * the next leader replaces it with a no-op.
    */
   private void onRepairReply(NodeId from, Mended reply, long unneeded, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out);
@@ -208,7 +208,7 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
-  /** Requests damaged entries. A leader that cannot get them yields. */
+  /** Requests damaged entries. A leader that cannot get them gives up leadership. */
   private void repairLog(Now now, Effects out) {
     repair.tick(now, out);
     Leader leading = leader;
@@ -224,7 +224,7 @@ public final class PaxosReplica implements ReplicaCore {
     return leading == null ? applied : Math.min(applied, leading.peers().commonSlot(now));
   }
 
-  /** The log names whom to connect to, decided or not. */
+  /** Reports the members to connect to, including those of undecided configurations. */
   private void announceMembers(Effects out) {
     router.announceMembers(log.deciders().widest(), out);
   }
@@ -250,7 +250,7 @@ public final class PaxosReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a message of Paxos"));
       return;
     }
-    // Whoever leads, or wants to, may belong to a configuration that is not known here yet.
+    // A leader or proposer may belong to a configuration that this replica does not know yet.
     boolean news =
         message instanceof OfLeader
             || message instanceof Prepare
@@ -277,15 +277,16 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   /**
-   * Phase 1b. Whoever hears the leader leaves it in peace: the proposer may be the only one who
-   * misses it. Whoever lags far had better not lead, or could only by a snapshot.
+   * Phase 1b. An acceptor in contact with the leader rejects the request, because the proposer may
+   * be the only replica that has lost contact. It also rejects a proposer that lags far behind or
+   * would need a snapshot to catch up.
    */
   private void onPrepare(NodeId from, Prepare question, Now now, Effects out) {
     String refusal = againstPromise(from, question, now);
     if (refusal != null) {
       out.trace(new Trace.Noted("paxos no promise", from + " gets none: " + refusal));
       if (state.leader() == null && lagsFar(question)) {
-        // Others may promise it. This replica must lead instead, and would ask too low each time.
+        // Others may promise this ballot. This replica must lead instead, so it has to exceed it.
         proposer.hear(question.ballot());
       }
       acceptor.refuse(from, question, out);
@@ -302,7 +303,7 @@ public final class PaxosReplica implements ReplicaCore {
     return question.last() + LAG_MAX < log.commit() || question.commit() < log.base().slot();
   }
 
-  /** Why a proposer gets no promise; null if it gets one. */
+  /** Returns the reason to reject a Prepare, or null to promise. */
   private @Nullable String againstPromise(NodeId from, Prepare question, Now now) {
     if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())
         && !question.insists()
@@ -323,7 +324,7 @@ public final class PaxosReplica implements ReplicaCore {
         : "ballot " + log.promised() + " is promised already";
   }
 
-  /** Somebody has promised another ballot: a leader without that one's help takes a higher one. */
+  /** Handles a rejection. A preempted leader steps down and retries with a higher ballot. */
   private void onOutbid(NodeId from, Outbid answer, Now now, Effects out) {
     Leader leading = leader;
     if (leading == null || answer.promised() <= log.promised()) {

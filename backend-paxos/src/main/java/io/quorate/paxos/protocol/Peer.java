@@ -34,17 +34,17 @@ final class Peer extends Follower {
     beyond.headSet(through, true).clear();
   }
 
-  /** Whether it has accepted this very slot. */
+  /** Returns true if the acceptor has accepted this slot. */
   boolean has(long slot) {
     return slot <= through || beyond.contains(slot);
   }
 
-  /** Whether it has accepted anything beyond what it lacks. */
+  /** Returns true if the acceptor has accepted slots after a gap. */
   boolean hasGaps() {
     return !beyond.isEmpty();
   }
 
-  /** Its disk lost entries: what it accepted so far no longer counts. */
+  /** Discards the acceptor's votes after its disk has lost entries. */
   void forget() {
     through = 0;
     beyond.clear();

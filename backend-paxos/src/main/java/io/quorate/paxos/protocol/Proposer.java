@@ -33,20 +33,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposer in phase 1: waits for a leader, and when none is heard wins a ballot, learns what
- * was accepted before, and makes its log what the ballot proposes.
+ * The proposer role in phase 1. When the election timeout expires, it collects promises for a new
+ * ballot, learns the previously accepted values, and writes the values it will propose to its log.
  *
- * <p>It promises itself its ballot last, together with that log: so a proposer that nobody answers
- * raises no ballot.
+ * <p>It promises its own ballot last, together with that log, so an isolated proposer never raises
+ * its promised ballot.
  */
 final class Proposer {
   /** The id of this class's reads from the log; those of {@link Supplier} are positive. */
   static final long PREDECESSOR_LOAD = -1;
 
-  /** How often the wait for the answers to one ballot may double. */
+  /** Maximum number of times the election timeout doubles after failed attempts. */
   private static final int BACK_OFF_MAX = 3;
 
-  /** A ballot that this replica asks for. */
+  /** The state of one phase 1 attempt. */
   private static final class Bid {
     private final long ballot;
     private final long attempt;
@@ -117,8 +117,9 @@ final class Proposer {
   }
 
   /**
-   * Begins to wait for a leader; a group of one has none to wait for. A lease may rest on a sign of
-   * life that was answered before the restart. Rule: Outwait a lease before promising.
+   * Starts the election timer, which expires immediately if this replica is the only voter. A lease
+   * may depend on a heartbeat acknowledged before the restart. Rule: Outwait a lease before
+   * promising.
    */
   void start(Now now) {
     if (config.leases().reads()) {
@@ -135,20 +136,20 @@ final class Proposer {
   }
 
   /**
-   * Waits anew, for a random time, so that proposers do not meet again and again. Rule: Back off
-   * until a leader is known.
+   * Resets the election timer to a random timeout, to avoid dueling proposers. Rule: Back off until
+   * a leader is known.
    */
   void restartTimer(Now now) {
     long wait = random.nextLong(patience.minNanos(now), patience.maxNanos(now));
-    boolean unfit = state.diskFull() || !log.faulty().isEmpty(); // let somebody else be first
+    boolean unfit = state.diskFull() || !log.faulty().isEmpty(); // let a healthy replica go first
     long longer = unfit ? 2 * patience.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(unanswered, attempts) - 1, 0, BACK_OFF_MAX);
     deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
   }
 
   /**
-   * Returns the highest ballot that this replica has promised or asked for. Abandoned attempts
-   * count, because a promise from an older release does not tell which attempt it answers.
+   * Returns the highest ballot that this replica has promised or requested. Abandoned attempts
+   * count, because a promise from an older release does not identify the attempt it answers.
    *
    * <p>Rule: Count a promise only for the attempt that asked for it.
    */
@@ -156,7 +157,10 @@ final class Proposer {
     return Math.max(log.promised(), highestRequested);
   }
 
-  /** Somebody else has a promise, and time to win; once, since it may have no chance. */
+  /**
+   * Resets the timer after a promise, to give the other proposer time to win. This happens only
+   * once per timeout, because that proposer may be unable to reach a quorum.
+   */
   void giveWay(Now now) {
     if (!gaveWay) {
       gaveWay = true;
@@ -164,12 +168,12 @@ final class Proposer {
     }
   }
 
-  /** A ballot that somebody else has heard of. */
+  /** Records a ballot seen in a message, so that the next attempt exceeds it. */
   void hear(long ballot) {
     highest = Math.max(highest, ballot);
   }
 
-  /** Becomes, or stays, an acceptor that asks for nothing. */
+  /** Becomes or remains a follower, abandoning any attempt in progress. */
   void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
     boolean busy = state.leads() || bid != null;
     bid = null;
@@ -180,7 +184,7 @@ final class Proposer {
     }
   }
 
-  /** The leader of the present ballot spoke. */
+  /** Records a message from the current ballot's leader and resets the election timer. */
   void hearLeader(NodeId from, Now now, Effects out) {
     if (!from.equals(state.leader()) || state.role() == Role.CANDIDATE) {
       follow(from, "heard the leader of ballot " + log.promised(), now, out);
@@ -199,9 +203,10 @@ final class Proposer {
   }
 
   /**
-   * If the leader's process has died, nobody needs to wait for its silence. Counts only for a
-   * leader that was followed for a while, so that connections which break again and again leave the
-   * group a leader in between; and not where leases rest on the wait.
+   * Expires the election timer when the connection to the leader closes, because its process may
+   * have died. This applies only after following the leader for a full election timeout, so that
+   * flapping connections do not keep the group leaderless. It is disabled with lease reads, which
+   * depend on the timeout.
    */
   void onDisconnected(NodeId peer, Now now) {
     long nowNanos = now.monotonicNanos();
@@ -214,7 +219,7 @@ final class Proposer {
     }
   }
 
-  /** Time has passed. */
+  /** Handles an election timeout, or resends unanswered phase 1 requests. */
   void tick(boolean diskStalled, Now now, Effects out) {
     Bid open = bid;
     if (now.monotonicNanos() >= deadlineNanos) {
@@ -233,7 +238,7 @@ final class Proposer {
         && state.leader() != null
         && patience.overslept(deadlineNanos, now)
         && state.heardLeaderWithin(patience.mostNanos(), now.monotonicNanos())) {
-      deadlineNanos = now.monotonicNanos() + heartbeatNanos; // it may have spoken meanwhile
+      deadlineNanos = now.monotonicNanos() + heartbeatNanos; // a heartbeat may be queued
       return;
     }
     Bid open = bid;
@@ -241,7 +246,7 @@ final class Proposer {
     gaveWay = false;
     restartTimer(now);
     if (open != null && open.taken) {
-      return; // it waits for its own disk, as the next one would
+      return; // waiting for the local disk, as a new attempt would be
     }
     if (mayBid(diskStalled, out)) {
       bid(false, now, out);
@@ -268,9 +273,9 @@ final class Proposer {
   }
 
   /**
-   * The last leader asks this replica to lead. With leases the order is good for the very next
-   * ballot alone: it may be an old one, and whoever leads a later ballot has not given up its
-   * lease. Rule: Drop the lease with a handover.
+   * Starts phase 1 at the leader's request. With leases, the request is valid only for the very
+   * next ballot: it may be stale, and the leader of a later ballot has not given up its lease.
+   * Rule: Drop the lease with a handover.
    */
   void onTakeOver(NodeId from, boolean diskStalled, Now now, Effects out) {
     if (config.leases().reads() && highest > log.promised()) {
@@ -282,7 +287,7 @@ final class Proposer {
     }
   }
 
-  /** Phase 1a: asks for a ballot higher than any that is known. */
+  /** Phase 1a: sends Prepare with a ballot higher than any promised or seen. */
   void bid(boolean insists, Now now, Effects out) {
     long decided = log.deciders().endedJoint();
     if (decided > log.commit()) { // Rule: End a change without the old voters.
@@ -306,7 +311,7 @@ final class Proposer {
     choose(next, now, out);
   }
 
-  /** Whose promises are needed, as far as this log knows. */
+  /** Determines from the local log which configurations must provide a quorum of promises. */
   private void nameVoters(Bid open) {
     open.decidingAt = log.commit();
     open.deciding.clear();
@@ -314,9 +319,9 @@ final class Proposer {
   }
 
   /**
-   * Whether somebody who wants a ballot, too, had better wait for the bid of this replica: of two
-   * at the same time the one with the longer log goes on, of equals the first by name. Not for
-   * long, since the bid may have no chance for want of connections.
+   * Returns true if this replica's attempt takes priority over a concurrent one. The longer log
+   * wins, and ties go to the lowest node ID. The priority expires soon, because this replica may be
+   * unable to reach a quorum.
    */
   boolean prefersItself(NodeId from, Prepare question, Now now) {
     Bid own = bid;
@@ -385,8 +390,8 @@ final class Proposer {
   }
 
   /**
-   * Once enough acceptors have promised, takes for each slot what was accepted in the latest
-   * ballot. Rule: Propose what was accepted last. Rule: Ask every configuration that may decide.
+   * Selects the value accepted in the highest ballot for each slot, once a quorum has promised.
+   * Rule: Propose what was accepted last. Rule: Ask every configuration that may decide.
    */
   private void choose(Bid open, Now now, Effects out) {
     if (open.decidingAt != log.commit()) {
@@ -399,7 +404,7 @@ final class Proposer {
     note(log.votes(), latest);
     open.promises.values().forEach(promise -> note(promise.votes(), latest));
     TreeMap<Long, Entry> values = new TreeMap<>();
-    boolean own = true; // the log so far is what the ballot will propose
+    boolean own = true; // the local log matches the values selected so far
     long kept = log.commit();
     // No value can link to a new no-op, so every slot after the first no-op gets one, too.
     for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
@@ -460,7 +465,7 @@ final class Proposer {
     return parent != null && !parent.equals(value.parentHash());
   }
 
-  /** The promise of whoever knows most to be decided; null if there is none. */
+  /** Returns the promise with the highest commit slot, or null if there is none. */
   private static Map.@Nullable Entry<NodeId, Promise> furthest(Bid open) {
     Map.Entry<NodeId, Promise> furthest = null;
     for (Map.Entry<NodeId, Promise> each : open.promises.entrySet()) {
@@ -473,7 +478,10 @@ final class Proposer {
     return promise == null ? 0 : promise.getValue().commit();
   }
 
-  /** Learns what others know to be decided, before it proposes anything behind it. */
+  /**
+   * Catches up with the slots that acceptors report as decided. Returns true once this replica has
+   * them all and still has a quorum of promises.
+   */
   private boolean knowsWhatIsDecided(Bid open, Effects out) {
     Map.Entry<NodeId, Promise> furthest = furthest(open);
     if (furthest == null || commitOf(furthest) <= log.commit()) {
@@ -517,7 +525,7 @@ final class Proposer {
         : log.entry(vote.slot(), vote.epoch());
   }
 
-  /** Who can send the entry. */
+  /** Returns an acceptor with an intact copy of the entry, or null. */
   private static @Nullable NodeId holderOf(Bid open, Vote wanted) {
     for (Map.Entry<NodeId, Promise> promise : open.promises.entrySet()) {
       for (Vote vote : promise.getValue().votes()) {
@@ -534,11 +542,11 @@ final class Proposer {
   }
 
   /**
-   * Whether those who have accepted an entry, or may have, are enough to decide. Rule: Give up only
-   * what no quorum has had.
+   * Returns true if the acceptors that have or may have accepted the entry form a phase 2 quorum.
+   * Rule: Give up only what no quorum has had.
    */
   private boolean mayBeDecided(Bid open, Vote vote) {
-    // Behind a joint configuration, its new voters may have been enough.
+    // After a joint configuration, its new voters alone may have been a quorum.
     return open.deciding.stream()
         .map(ChangeRules::settled)
         .anyMatch(voters -> mayBeDecided(open, vote, voters));
@@ -590,7 +598,7 @@ final class Proposer {
     return known;
   }
 
-  /** Makes the log what the ballot proposes, and promises itself the ballot, in one write. */
+  /** Writes the selected values to the log, together with this replica's own promise. */
   private void take(
       Bid open, TreeMap<Long, Vote> latest, TreeMap<Long, Entry> values, Now now, Effects out) {
     log.promise(open.ballot, state.self());
@@ -631,13 +639,13 @@ final class Proposer {
     }
   }
 
-  /** Whether it has won, and its own log and promise are durable: time to lead. */
+  /** Returns true if phase 1 has succeeded and this replica's log and promise are durable. */
   boolean isElected() {
     Bid open = bid;
     return open != null && open.taken && log.settled();
   }
 
-  /** Phase 1 is over. */
+  /** Ends phase 1 and becomes the leader. */
   void lead(Effects out) {
     attempts = 0;
     bid = null;

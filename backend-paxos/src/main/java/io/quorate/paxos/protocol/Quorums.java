@@ -13,33 +13,33 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * How many acceptors decide a slot, and how many a new leader asks. Any two quorums of the two
- * phases share an acceptor: that is all that majorities are for (Flexible Paxos). Two quorums of
- * phase 1 share one as well, so that a ballot has one leader.
+ * The quorum sizes of both phases. Every phase 1 quorum intersects every phase 2 quorum, which is
+ * all that Paxos needs from majorities (Flexible Paxos). Phase 1 quorums also intersect each other,
+ * so that a ballot has at most one leader.
  *
  * <p>Rule: Let quorums of both phases meet.
  *
- * @param accept how many decide a slot; 0: a majority
+ * @param accept the phase 2 quorum size, or 0 for a majority
  */
 record Quorums(int accept) {
 
-  /** How many of {@code voters} decide a slot. */
+  /** Returns the phase 2 quorum size for this number of voters. */
   int accepting(int voters) {
     return accept == 0 ? voters / 2 + 1 : Math.min(accept, voters);
   }
 
-  /** How many of {@code voters} a new leader needs. */
+  /** Returns the phase 1 quorum size for this number of voters. */
   int promising(int voters) {
     return Math.max(voters / 2 + 1, voters - accepting(voters) + 1);
   }
 
-  /** Whether those for whom this holds are enough for a new leader. */
+  /** Returns true if the voters that match the predicate form a phase 1 quorum. */
   boolean promised(Configuration members, Predicate<NodeId> by) {
     return lists(members).stream()
         .allMatch(voters -> voters.stream().filter(by).count() >= promising(voters.size()));
   }
 
-  /** The largest value that enough acceptors have reached to decide, given each one's. */
+  /** Returns the highest value that a phase 2 quorum of acceptors has reached. */
   long reached(Configuration members, ToLongFunction<NodeId> valueOf) {
     long reached = Long.MAX_VALUE;
     for (List<NodeId> voters : lists(members)) {
@@ -53,7 +53,7 @@ record Quorums(int accept) {
     return reached;
   }
 
-  /** The voters; while they change, those of before and those of after, who decide together. */
+  /** Returns the voter sets that each need a quorum: both new and old in a joint configuration. */
   private static List<List<NodeId>> lists(Configuration members) {
     if (!members.isJoint()) {
       return List.of(members.voters());

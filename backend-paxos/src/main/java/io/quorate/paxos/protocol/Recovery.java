@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Makes an acceptor trustworthy again that has forgotten what it accepted, or even what it
- * promised. It asks the leader where its log ends, and promises ballots again once it durably has
- * all of that: whatever was decided with the help of what it lost is among it. If promises were
- * lost, it hears first from every other member which ballots there are, and answers no leader until
- * then.
+ * Recovers an acceptor that has lost accepted entries or promises. It asks the leader for its last
+ * slot, and makes promises again once its own log is durable up to that slot. This covers every
+ * entry decided with a lost vote. If promises were lost, it must also learn the highest ballot of
+ * every other possible proposer, and does not acknowledge proposals or heartbeats until it has
+ * recovered.
  *
  * <p>Rule: Promise only with a whole memory. Rule: Ask twice after a lost disk.
  */
@@ -43,9 +43,9 @@ final class Recovery {
   private long goal;
 
   /**
-   * Nothing is known yet.
+   * Creates the recovery state for one start of the replica.
    *
-   * @param nonce random, so that answers from before this start do not fit
+   * @param nonce a random value, so that replies from before this start are ignored
    */
   Recovery(PaxosLog log, SoftState state, long nonce, long repeatNanos) {
     this.log = log;
@@ -54,7 +54,9 @@ final class Recovery {
     this.repeatNanos = repeatNanos;
   }
 
-  /** Whether leaders must not count on what this replica accepts. */
+  /**
+   * Returns true if this replica must withhold acknowledgements because it may have lost promises.
+   */
   boolean isMute() {
     return log.memory() == Memory.PROMISES_LOST;
   }
@@ -75,7 +77,7 @@ final class Recovery {
     return isMute() ? silent : List.of();
   }
 
-  /** The leader spoke: asks it, and whoever else must be heard. */
+  /** On a heartbeat, sends recovery requests to the replicas whose replies are still needed. */
   void onLeader(NodeId leader, Now now, Effects out) {
     if (state.isWhole() || now.monotonicNanos() < askAtNanos) {
       return;
@@ -90,7 +92,7 @@ final class Recovery {
     }
   }
 
-  /** Another member answers. */
+  /** Handles a reply to a recovery request. */
   void onRecollection(NodeId from, Recollection answer, Effects out) {
     long round = answer.nonce() - nonce; // how many had answered when the Recall was sent
     if (state.isWhole() || round < 0 || round > answered.size()) {
@@ -104,7 +106,7 @@ final class Recovery {
       confirmed.add(from);
     }
     if (isMute() && answer.ballot() > log.promised()) {
-      log.promise(answer.ballot(), null); // it may have promised as much
+      log.promise(answer.ballot(), null); // a lost promise may have been this high
     }
     if (answer.last() >= 0 && answer.ballot() == log.promised()) {
       goalBallot = answer.ballot();
@@ -112,7 +114,7 @@ final class Recovery {
     }
   }
 
-  /** Whether the replica has just become trustworthy. */
+  /** Completes recovery if possible, and returns true if this call completed it. */
   boolean completes(Effects out) {
     if (state.isWhole()
         || goalBallot == 0
@@ -127,7 +129,7 @@ final class Recovery {
     return true;
   }
 
-  /** What it waits for, for people. */
+  /** Describes what recovery is waiting for, for status reports. */
   String reason() {
     String lost =
         isMute()

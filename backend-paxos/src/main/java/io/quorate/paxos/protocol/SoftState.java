@@ -34,14 +34,16 @@ final class SoftState extends VolatileState {
     };
   }
 
-  /** Changes the role, and tells the runtime. */
+  /** Changes the role and notifies the runtime. */
   void become(Role next, @Nullable NodeId nextLeader, long ballot, String why, Effects out) {
     changePhase(next == Role.LEADER, nextLeader, why);
     role = next;
     out.role(new RoleChange(role(), ballot, nextLeader, why));
   }
 
-  /** Whether the replica still has all that it told the others; if not, it promises nothing. */
+  /**
+   * Returns true if no promises or votes were lost. Otherwise the replica rejects every Prepare.
+   */
   boolean isWhole() {
     return whole;
   }

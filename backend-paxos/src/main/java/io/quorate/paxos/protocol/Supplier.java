@@ -25,15 +25,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives others the entries that they ask for: a leader to acceptors that missed some, as proposals
- * of its ballot, and an acceptor to a new proposer. What is no longer in the log, a leader gives as
- * a snapshot.
+ * Serves requests for entries. A leader resends missed entries to acceptors as proposals in its
+ * ballot, or sends a snapshot if they have been compacted. An acceptor sends its accepted entries
+ * to a new proposer.
  */
 final class Supplier {
   /**
-   * Who asked for entries that are read back.
+   * A request that is waiting for a disk read.
    *
-   * @param damaged whether they are damaged there, so that the ballot does not matter
+   * @param damaged true for a repair request, which is answered regardless of the ballot
    * @param commit the commit slot when the read began
    */
   private record Asked(NodeId by, long ballot, boolean damaged, long commit) {}
@@ -48,7 +48,7 @@ final class Supplier {
     this.log = log;
   }
 
-  /** An acceptor that has promised the ballot tells its proposer what it has accepted. */
+  /** Sends accepted entries to the proposer of the promised ballot. */
   void tell(NodeId proposer, Fetch question, Effects out) {
     long from = question.from();
     if (from <= log.last() && from < log.window().firstSlot()) {
@@ -66,7 +66,7 @@ final class Supplier {
                 log.commit())));
   }
 
-  /** A leader proposes again what an acceptor has missed. */
+  /** Resends the proposals that an acceptor has missed. */
   void propose(Peer peer, Fetch question, Now now, Effects out) {
     long from = question.from();
     SnapshotRef sending = peer.snapshot();
@@ -108,17 +108,17 @@ final class Supplier {
 
   private void load(Asked asked, long from, long through, Effects out) {
     if (from > through) {
-      return; // it is damaged here, too
+      return; // the local copy is damaged
     }
     loads
         .values()
-        .removeIf(each -> each.by.equals(asked.by) && each.damaged == asked.damaged); // asked again
+        .removeIf(each -> each.by.equals(asked.by) && each.damaged == asked.damaged); // superseded
     lastLoadId++;
     loads.put(lastLoadId, asked);
     out.load(lastLoadId, from, through, config.pipeline().acceptBytesMax());
   }
 
-  /** Another replica's disk has damaged entries. */
+  /** Answers a repair request with intact copies of the entries. */
   void lend(NodeId to, Mend question, Effects out) {
     List<Entry> held = new ArrayList<>();
     long bytes = 0;
@@ -135,7 +135,7 @@ final class Supplier {
           && log.hasWhole(place.slot(), place.epoch())
           && (firstOnDisk == 0 || place.slot() == lastOnDisk + 1)) {
         firstOnDisk = firstOnDisk == 0 ? place.slot() : firstOnDisk;
-        lastOnDisk = place.slot(); // one load reads one dense range; the rest is asked for again
+        lastOnDisk = place.slot(); // a load reads one contiguous range; the peer retries the rest
       }
     }
     if (held.isEmpty() && firstOnDisk > 0) {
@@ -145,7 +145,9 @@ final class Supplier {
     }
   }
 
-  /** Entries were read back; those of another ballot are not sent any more. */
+  /**
+   * Sends entries read from disk. Except for repairs, they are dropped if the ballot has changed.
+   */
   void onLoaded(Event.Loaded loaded, boolean leads, Effects out) {
     Asked asked = loads.remove(loaded.loadId());
     if (asked != null && asked.damaged) {
@@ -160,7 +162,7 @@ final class Supplier {
     }
   }
 
-  /** What a follower has yet to apply is damaged there, and gone elsewhere. */
+  /** Sends a snapshot to a follower whose damaged, unapplied entry has been compacted elsewhere. */
   void onSnapshotWanted(Peer peer, long slot, Now now, Effects out) {
     SnapshotRef newest = log.snapshot();
     if (peer.snapshot() == null && newest != null && newest.slot() >= slot) {
@@ -176,7 +178,9 @@ final class Supplier {
     }
   }
 
-  /** A part of a snapshot was read. */
+  /**
+   * Sends a snapshot chunk read from disk, or restarts the transfer if the snapshot was replaced.
+   */
   void onChunkRead(@Nullable Peer peer, Event.SnapshotChunk chunk, Now now, Effects out) {
     if (peer == null) {
       return;

@@ -9,7 +9,9 @@ import io.quorate.core.group.GroupView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whose quorums decide the open slots of a log, also while its members change. */
+/**
+ * Determines which configurations decide the undecided slots, including during a membership change.
+ */
 public final class Deciders {
   private final EntryLog entries;
 
@@ -17,12 +19,15 @@ public final class Deciders {
     this.entries = entries;
   }
 
-  /** Those that may decide a slot from now on, the latest first: one, unless members change. */
+  /**
+   * Returns the configurations that may still decide a slot, latest first. There is only one,
+   * except during a membership change.
+   */
   public List<Configuration> all() {
     return inForce().stream().map(view -> behind(view.slot())).toList();
   }
 
-  /** The last decided configuration and those behind it, the latest first. */
+  /** Returns the last decided configuration and all later ones, latest first. */
   private List<GroupView> inForce() {
     List<GroupView> views = new ArrayList<>(1);
     GroupView view = entries.configurations().at(Long.MAX_VALUE);
@@ -33,7 +38,10 @@ public final class Deciders {
     return views;
   }
 
-  /** Who decides the slot behind this one. Rule: End a change without the old voters. */
+  /**
+   * Returns the configuration that decides {@code slot + 1}. Rule: End a change without the old
+   * voters.
+   */
   public Configuration behind(long slot) {
     GroupView view = entries.configurations().at(slot);
     Configuration named = view.configuration();
@@ -41,8 +49,9 @@ public final class Deciders {
   }
 
   /**
-   * Slot of the last joint configuration whose end is in this log, though not known to be decided;
-   * 0 if there is none. That slot is decided, or no leader would have proposed the end.
+   * Returns the slot of the last joint configuration whose final configuration is in the log but
+   * not known to be decided, or 0 if there is none. That slot must be decided, because otherwise no
+   * leader would have proposed the final configuration.
    */
   public long endedJoint() {
     List<GroupView> views = inForce();
@@ -55,7 +64,7 @@ public final class Deciders {
     return 0;
   }
 
-  /** The configuration in force with most members: nobody who may be needed is missing. */
+  /** Returns the largest configuration in force, which includes every member that may be needed. */
   public Configuration widest() {
     Configuration widest = entries.configurations().current();
     if (entries.configurations().slot() > entries.commit()) {

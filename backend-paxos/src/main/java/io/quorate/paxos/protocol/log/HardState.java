@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an acceptor remembers beside the log.
+ * An acceptor's persistent state other than the log.
  *
  * <pre>
  * encoded: 1 byte format (1), 8 bytes ballot, 1 byte memory, 1 byte length and UTF-8 of the
@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * each 8 bytes ballot, 4 bytes length and its frame, 4 bytes CRC32C
  * </pre>
  *
- * @param promised nothing is accepted in earlier ballots
- * @param to who was promised that ballot; null if nobody was
- * @param memory how much of what it told the others the replica still has
- * @param renewals slots that were accepted again, in later ballots than they were sealed in
- * @param ahead entries accepted beyond a gap of the log, ascending
+ * @param promised the promised ballot; proposals in earlier ballots are rejected
+ * @param to the proposer that received the promise, or null
+ * @param memory whether the replica has lost accepted entries or promises
+ * @param renewals log prefixes accepted again in a later ballot than the one that created them
+ * @param ahead entries accepted after a gap in the log, in ascending order
  */
 public record HardState(
     long promised, @Nullable NodeId to, Memory memory, List<Renewal> renewals, List<Ahead> ahead) {
@@ -37,20 +37,22 @@ public record HardState(
   private static final byte FORMAT = 1;
   private static final int LEAST = 23;
 
-  /** What a replica has before its first write. */
+  /** The state of a replica before its first write. */
   public static final HardState NONE = new HardState(0, null, Memory.WHOLE, List.of(), List.of());
 
-  /** What a replica has whose disk was lost, and that must recover. */
+  /** The state of a replica that has lost its disk and must recover. */
   public static final HardState LOST =
       new HardState(0, null, Memory.PROMISES_LOST, List.of(), List.of());
 
-  /** Everything up to {@code through} was accepted in {@code ballot}, or a later one. */
+  /**
+   * Records that all slots up to {@code through} were accepted in {@code ballot} or a later ballot.
+   */
   public record Renewal(long through, long ballot) {}
 
   /** An entry beyond a gap, and the ballot in which it was accepted. */
   public record Ahead(long ballot, Entry entry) {}
 
-  /** The bytes of this record. */
+  /** Serializes this record. */
   public byte[] encode() {
     NodeId proposer = to;
     byte[] name =
@@ -72,7 +74,7 @@ public record HardState(
     return out.putInt(crc(out.array())).array();
   }
 
-  /** Reads what {@link #encode} wrote; a record that is not whole halts the replica. */
+  /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static HardState decode(byte[] bytes) {
     Check.that(
         bytes.length >= LEAST && bytes[0] == FORMAT,

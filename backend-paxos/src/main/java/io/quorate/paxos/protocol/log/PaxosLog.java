@@ -27,22 +27,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one acceptor has promised and accepted. Changes are gathered and become one write at {@link
- * #flush}, which also holds the messages back that promise something about them. Rule: Promise only
- * what is durable.
+ * The persistent state of one acceptor: its promise and accepted entries. {@link #flush} batches
+ * changes into one write and holds back the messages that depend on them. Rule: Promise only what
+ * is durable.
  *
- * <p>An entry names by hash all before it, so whoever accepts one that links to the log accepts
- * everything up to it in the same ballot. What does not link waits ahead of the log.
+ * <p>Entries form a hash chain, so accepting one that links to the log accepts all earlier entries
+ * in the same ballot. Entries that do not link yet are buffered in {@code ahead}.
  *
- * <p>Invariants: the promised ballot and the commit slot never decrease; nothing is accepted below
- * the promise; nothing committed is ever truncated.
+ * <p>Invariants: the promised ballot and the commit slot never decrease; no entry is accepted in a
+ * ballot below the promised one; no committed entry is ever truncated.
  */
 public final class PaxosLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
   private final Deciders deciders;
   private final int aheadBytesMax;
 
-  /** By the last slot of each: ballots descend where slots ascend. */
+  /**
+   * Maps the last slot of each re-accepted prefix to its ballot. Longer prefixes have lower
+   * ballots.
+   */
   private final TreeMap<Long, Long> renewals = new TreeMap<>();
 
   private final TreeMap<Long, Ahead> ahead = new TreeMap<>();
@@ -51,21 +54,21 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private Memory memory = Memory.WHOLE;
   private boolean hardStateChanged;
 
-  /** The end of what is decided: the window need not have that entry any more. */
+  /** The last decided position, kept because its entry may be evicted from memory. */
   private @Nullable LogHead decided;
 
   /** An entry that was read back because a value must be linked to it. */
   private @Nullable LogHead readBack;
 
-  /** The one behind which the log began last. */
+  /** The snapshot that most recently became the base of the log. */
   private @Nullable SnapshotRef baseSnapshot;
 
   /**
-   * An empty log.
+   * Creates an empty log.
    *
-   * @param seat configuration until the log or a snapshot says otherwise
-   * @param windowBytesMax how much of its end to hold in memory
-   * @param aheadBytesMax how much to accept beyond a gap
+   * @param seat the initial configuration, used until the log or a snapshot provides one
+   * @param windowBytesMax the maximum size of the log tail kept in memory
+   * @param aheadBytesMax the maximum size of the entries accepted after a gap
    */
   public PaxosLog(Configuration seat, long windowBytesMax, int aheadBytesMax) {
     this.entries = new EntryLog(seat, windowBytesMax);
@@ -73,7 +76,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     this.aheadBytesMax = aheadBytesMax;
   }
 
-  /** Takes up what the disk holds, and mends what a crash between two writes left behind. */
+  /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
   public void restore(DurableState state) {
     byte[] bytes = state.hardState();
     HardState hard = bytes == null ? HardState.NONE : HardState.decode(bytes);
@@ -92,7 +95,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     for (Renewal each : memory.isWhole() ? hard.renewals() : List.<Renewal>of()) {
       renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
-    // Beside an entry of the log, too: what is ahead was accepted later, and is a vote as well.
+    // Keep a buffered entry even if the log has its slot: it was accepted later and is also a vote.
     hard.ahead().forEach(each -> ahead.put(each.entry().slot(), each));
     if (entries.lastEpoch() > promised) {
       // A snapshot of a later ballot was stored before the ballot was; nothing was promised in it.
@@ -101,21 +104,21 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       hardStateChanged = true;
     }
     if (memory.isWhole() && state.committed() > commit()) {
-      commitTo(state.committed()); // what was noted as decided is in this very log
+      commitTo(state.committed()); // no writes were lost, so the marker describes this log
     }
   }
 
-  /** Nothing is accepted in earlier ballots than this one. */
+  /** Returns the promised ballot. Proposals in earlier ballots are rejected. */
   public long promised() {
     return promised;
   }
 
-  /** Who was promised that ballot. */
+  /** Returns the proposer that received the promise, or null if there is none. */
   public @Nullable NodeId promisedTo() {
     return promisedTo;
   }
 
-  /** Promises a ballot, a later one than before or the same one to its leader. */
+  /** Promises a higher ballot, or assigns the current one to its leader. */
   public void promise(long ballot, @Nullable NodeId to) {
     Check.that(ballot >= promised, "ballot %s is promised after %s", ballot, promised);
     promised = ballot;
@@ -123,23 +126,23 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     hardStateChanged = true;
   }
 
-  /** What this replica still knows of what it told the others. */
+  /** Returns whether this replica has lost accepted entries or promises. */
   public Memory memory() {
     return memory;
   }
 
-  /** Sets what this replica knows of what it told the others; durable with the next write. */
+  /** Records which state this replica has lost, if any. The next write persists it. */
   public void remember(Memory now) {
     memory = now;
     hardStateChanged = true;
   }
 
-  /** Whether promise and votes, as they are now, are durable. */
+  /** Returns true if the current hard state is durable. */
   public boolean hardStateDurable() {
     return !hardStateChanged && entries.hardStateDurable();
   }
 
-  /** Whether everything is durable that was accepted so far. */
+  /** Returns true if the hard state and all accepted entries are durable. */
   public boolean settled() {
     return hardStateDurable() && !entries.changed() && entries.durable() == last();
   }
@@ -154,17 +157,17 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return promised;
   }
 
-  /** Whether this very entry is in the log, and not damaged. */
+  /** Returns true if the log has an intact copy of this entry. */
   public boolean hasWhole(long slot, long epoch) {
     return matches(slot, epoch) && faulty().at(slot) == null;
   }
 
-  /** Who decides its slots. */
+  /** Returns the configurations that decide this log's slots. */
   public Deciders deciders() {
     return deciders;
   }
 
-  /** Ballot in which the entry of a slot in the log was sealed. */
+  /** Returns the ballot in which the entry at {@code slot} was created. */
   public long epochAt(long slot) {
     return entries.epochAt(slot);
   }
@@ -194,7 +197,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return Math.max(entries.lastEpoch(), renewal == null ? 0 : renewal.getValue());
   }
 
-  /** Last slot up to which the log is decided, or accepted in this ballot. */
+  /** Returns the slot up to which every entry is either decided or accepted in this ballot. */
   public long through(long ballot) {
     Map.Entry<Long, Long> first = renewals.firstEntry();
     long accepted =
@@ -204,7 +207,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return Math.max(commit(), Math.min(accepted, entries.soundThrough()));
   }
 
-  /** Slots beyond {@link #through} that are accepted in this ballot. */
+  /** Returns the slots after {@link #through} that were accepted in this ballot. */
   public List<Long> beyond(long ballot) {
     if (ahead.isEmpty()) {
       return List.of();
@@ -218,7 +221,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return slots;
   }
 
-  /** What was accepted for each slot that is not known to be decided, ascending. */
+  /** Returns the latest vote for each slot not known to be decided, in ascending order. */
   public List<Vote> votes() {
     TreeMap<Long, Vote> votes = new TreeMap<>();
     for (long slot = commit() + 1; slot <= last(); slot++) {
@@ -232,7 +235,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return List.copyOf(votes.values());
   }
 
-  /** The entry that was voted for, if it is in memory. */
+  /** Returns the accepted entry with this slot and epoch, or null if it is not in memory. */
   public @Nullable Entry entry(long slot, long epoch) {
     Ahead beyond = ahead.get(slot);
     Entry entry = beyond == null ? null : beyond.entry();
@@ -240,7 +243,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return held != null && held.epoch() == epoch ? held : null;
   }
 
-  /** Entries in memory that were accepted for these slots, as far as they fit; ascending. */
+  /**
+   * Returns the accepted entries in this range that are in memory, in order and up to the size
+   * limit.
+   */
   public List<Entry> accepted(long from, long through, int bytesMax) {
     List<Entry> found = new ArrayList<>();
     long bytes = 0;
@@ -261,8 +267,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /**
    * Accepts an entry in the promised ballot. Rule: Accept nothing below the promise.
    *
-   * @param parentEpoch of the entry that its proposer has before it
-   * @return false if there is a gap before it, and no room ahead
+   * @param parentEpoch the epoch of the preceding entry in the proposer's log
+   * @return false if the entry follows a gap and the buffer for such entries is full
    */
   public boolean accept(long ballot, Entry entry, long parentEpoch, Now now, Effects out) {
     Check.that(ballot >= promised, "accepted in ballot %s, promised is %s", ballot, promised);
@@ -290,18 +296,18 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return true;
   }
 
-  /** Takes the entry behind the last decided one, which is decided, too. */
+  /** Stores and commits a decided entry that directly follows the commit slot. */
   public void learn(Entry entry, Now now, Effects out) {
     if (entry.epoch() > promised) {
-      promise(entry.epoch(), null); // somebody has led that ballot
+      promise(entry.epoch(), null); // that ballot has had a leader
     }
     accept(promised, entry, epochAt(commit()), now, out);
     commitTo(entry.slot());
   }
 
   /**
-   * Another entry stands in its place: that one was not decided, and what stands behind it never
-   * can be, since it names it.
+   * Prepares to replace the entry at {@code slot}. That entry was not decided, and later entries
+   * can never be committed because they link to it.
    */
   private void startTruncation(long slot, Now now, Effects out) {
     Check.that(
@@ -310,7 +316,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
         slot,
         knownCommitted());
     if (entries.changed()) {
-      flush(now, out); // a truncation is a write of its own
+      flush(now, out); // a truncation needs a separate write
     }
     Map.Entry<Long, Long> over = renewals.ceilingEntry(slot);
     if (over != null) {
@@ -320,7 +326,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
   }
 
-  /** Everything up to {@code slot} is accepted in this ballot, of which {@code had} was before. */
+  /** Extends the prefix accepted in this ballot from {@code had} to {@code slot}. */
   private void renew(long had, long slot, long ballot) {
     boolean known = had >= slot || (had == slot - 1 && epochAt(slot) == ballot);
     if (!known) {
@@ -330,7 +336,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
   }
 
-  /** What waited ahead and links to the log now becomes part of it. */
+  /** Appends the buffered entries that now link to the log. */
   private void takeUp() {
     for (Ahead next = ahead.get(last() + 1);
         next != null && next.entry().parentHash().equals(entries.lastHash());
@@ -365,13 +371,13 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Proposes a value for a slot up to the one behind the last, in its own ballot, which this
-   * replica has promised itself.
+   * Proposes a value in this replica's own ballot, which it must have promised. The slot may be at
+   * most {@code last() + 1}.
    *
    * <p>Rule: Fill gaps with no-ops.
    *
-   * @param found the value to propose again; null for a no-op
-   * @return false if too little is known about the slot before to link the proposal to it
+   * @param found the value to propose again, or null for a no-op
+   * @return false if the proposal cannot be linked to the preceding slot
    */
   public boolean propose(long slot, @Nullable Entry found, Now now, Effects out) {
     if (found != null) {
@@ -402,7 +408,9 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return end == null ? known : end.hash();
   }
 
-  /** The log as it would end with this slot, null if that is not at hand. */
+  /**
+   * Returns the head of the log prefix that ends at {@code slot}, or null if it is not in memory.
+   */
   private @Nullable LogHead headAt(long slot) {
     Entry entry = window().get(slot);
     if (entry != null) {
@@ -430,21 +438,19 @@ public final class PaxosLog implements SnapshotInstaller.Log {
         : LogHead.behind(base(), behind);
   }
 
-  /**
-   * The log stands as its own ballot's leader proposes it: all of it is accepted in that ballot.
-   */
+  /** Accepts the entire log in this replica's own ballot, in which it proposes that log. */
   public void renewAll() {
     renew(through(promised), last(), promised);
   }
 
-  /** Seals an entry without commands behind the last one, in its own ballot. */
+  /** Appends an entry without commands in this replica's own ballot. */
   public Entry appendControl(EntryKind kind, byte[] body, Now now) {
     Entry entry = seal(kind, body, timeNanos(now));
     append(entry);
     return entry;
   }
 
-  /** Seals a batch behind the last entry, in its own ballot. */
+  /** Appends a batch in this replica's own ballot. */
   public Entry append(Proposal proposal, Now now) {
     Entry entry = seal(proposal, timeNanos(now));
     append(entry);

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What an acceptor must never forget: its promise, and what it has accepted.
+ * Internal: An acceptor's persistent state: its promise and its accepted entries.
  *
  * <p>Starting point: {@link io.quorate.paxos.protocol.log.PaxosLog}.
  */
