@@ -18,12 +18,12 @@ import io.quorate.vsr.protocol.group.Quorums;
 import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 
-/** The VSR backend: makes replicas of one configuration. Safe for several threads. */
+/** The VSR backend, which creates replicas with the same settings. Thread-safe. */
 public final class VsrBackend implements Backend {
   private final VsrConfig config;
   private final MessageCodec codec = new VsrCodec();
 
-  /** A backend whose replicas are configured alike. */
+  /** Creates a backend whose replicas use the given settings. */
   public VsrBackend(VsrConfig config) {
     this.config = config;
   }
@@ -65,8 +65,9 @@ public final class VsrBackend implements Backend {
   }
 
   /**
-   * As after a crash in a view change: the log is that of the view in which its last op was. The
-   * founders' term follows from the view, see {@link Group#inTermOf}.
+   * Returns the state of a replica that crashed during a view change, with the view of its last op
+   * as the last normal view. The view determines the configuration term of the initial voters; see
+   * {@link Group#inTermOf}.
    */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
@@ -79,8 +80,8 @@ public final class VsrBackend implements Backend {
   }
 
   /**
-   * As if the last primary had taken all others out, and this replica had crashed in the change to
-   * its own first view.
+   * Forces a single-member group, as if the last primary had removed all other members and this
+   * replica had crashed while changing to its own first view.
    */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: VSR as the runtime sees it.
+ * Internal: Connects VSR to the runtime.
  *
  * <p>Starting point: {@link io.quorate.vsr.backend.VsrBackend}.
  */

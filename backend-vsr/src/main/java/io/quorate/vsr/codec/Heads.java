@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The parts that several messages have, both ways. */
+/** Encodes and decodes the header fields that several messages share. */
 final class Heads {
   private static final int SHA256_BYTES = 32;
 

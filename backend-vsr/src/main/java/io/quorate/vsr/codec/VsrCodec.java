@@ -53,12 +53,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * VSR's messages as protobuf heads with entries and snapshot bytes beside them. Stateless, safe for
- * several threads. What it decodes is well-formed: logs are logs, entries are whole, dense, and of
- * no later view than their sender's.
+ * Encodes VSR messages as a protobuf header with entries or snapshot bytes attached. Stateless and
+ * thread-safe. Decoding verifies that log shapes are valid, and that entries are intact,
+ * contiguous, and not from a later view than the sender's.
  */
 public final class VsrCodec implements MessageCodec {
-  /** A codec. */
+  /** Creates a codec. */
   public VsrCodec() {}
 
   @Override

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: VSR's messages as bytes.
+ * Internal: The wire format of VSR messages.
  *
  * <p>Starting point: {@link io.quorate.vsr.codec.VsrCodec}.
  */

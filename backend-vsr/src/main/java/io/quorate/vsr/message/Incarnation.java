@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * How often a member has come back without its disk (VRR §4.3). What it said of its log as an
- * earlier incarnation no longer holds.
+ * Identifies one recovery of a member from disk loss (VRR §4.3). A new incarnation invalidates
+ * everything that earlier ones reported about their logs.
  *
- * @param number from 1; members that never lost their disk have none
- * @param nonce of the start that took the number, so that two starts never share one
+ * @param number at least 1, and higher for each recovery; a member that never lost its disk has no
+ *     incarnation
+ * @param nonce identifies the process start that claimed the number, so that two starts never share
+ *     one
  */
 public record Incarnation(NodeId node, long number, long nonce) {
 
-  /** Which incarnation of a member is listed; 0 if none. */
+  /** Returns the member's incarnation number in the list, or 0 if it is not listed. */
   public static long numberOf(NodeId node, List<Incarnation> known) {
     for (Incarnation each : known) {
       if (each.node().equals(node)) {
@@ -27,9 +29,10 @@ public record Incarnation(NodeId node, long number, long nonce) {
   }
 
   /**
-   * Who spoke before it lost its disk, as others know who spoke beside it.
+   * Returns the senders whose messages are stale, because another sender knows a later incarnation
+   * of them.
    *
-   * @param told what each of them knows, of itself, too
+   * @param told the incarnations that each sender reported, including its own
    */
   public static List<NodeId> outdated(SortedMap<NodeId, List<Incarnation>> told) {
     List<NodeId> outdated = new ArrayList<>();

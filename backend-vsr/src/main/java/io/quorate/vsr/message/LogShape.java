@@ -10,16 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log consists of, without its bodies: which view prepared each op. The primary of a view
- * prepares one entry for an op, on top of a log that it does not change, so two logs that have the
- * same view of origin at an op are the same up to it. A few runs so say of millions of ops what a
- * list of their headers would say.
+ * A run-length summary of a log: the view in which each op was first prepared, called its view of
+ * origin. A primary prepares only one entry per op-number, on top of a log that it never rewrites.
+ * Two logs with the same view of origin at an op are therefore identical up to that op, and a few
+ * runs can replace millions of headers.
  *
- * @param base op before the first one described; everything up to it is committed
- * @param baseView view of origin of the op at {@code base}
- * @param runs ops of the same view of origin, ascending; the first begins at {@code base + 1}
- * @param op the last op; {@code base} if there is none behind it
- * @param hash H(op); null where it is not known
+ * @param base the op before the first one described; all ops up to it are committed
+ * @param baseView the view of origin of the op at {@code base}
+ * @param runs ranges of ops with the same view of origin, in ascending order from {@code base + 1}
+ * @param op the last op, or {@code base} if there are no runs
+ * @param hash the chain hash of the last op, or null if unknown
  */
 public record LogShape(
     long base, long baseView, List<Run> runs, long op, @Nullable ChainHash hash) {
@@ -27,13 +27,13 @@ public record LogShape(
   /** Ops from {@code firstOp} to the next run, or to the end, were prepared in {@code view}. */
   public record Run(long firstOp, long view) {}
 
-  /** Refuses what is no log. */
+  /** Validates that the arguments describe a possible log. */
   public LogShape {
     String wrong = whatIsWrong(base, baseView, runs, op);
     Check.that(wrong == null, "not the shape of a log: %s in %s", "" + wrong, "" + runs);
   }
 
-  /** Why these are not the parts of a shape; null if they are. */
+  /** Returns why the arguments do not form a valid shape, or null if they do. */
   public static @Nullable String whatIsWrong(long base, long baseView, List<Run> runs, long op) {
     if (base < 0 || baseView < 0 || op < base) {
       return "base " + base + " of view " + baseView + ", op " + op;
@@ -56,19 +56,19 @@ public record LogShape(
     return null;
   }
 
-  /** Whether the shape tells the view of origin of {@code at}. */
+  /** Returns true if this shape includes the view of origin of op {@code at}. */
   public boolean has(long at) {
     return at >= base && at <= op;
   }
 
-  /** View of origin of an op that {@link #has} confirms. */
+  /** Returns the view of origin of an op for which {@link #has} is true. */
   public long viewAt(long at) {
     Check.that(has(at), "op %s is outside of %s..%s", at, base, op);
     int run = runOf(at);
     return run < 0 ? baseView : runs.get(run).view;
   }
 
-  /** View of origin of the last op. */
+  /** Returns the view of origin of the last op. */
   public long lastView() {
     return viewAt(op);
   }
@@ -87,8 +87,8 @@ public record LogShape(
   }
 
   /**
-   * Up to where this log and the other are known to be the same: the last op that both describe
-   * alike; −1 if they describe none alike.
+   * Returns the last op at which both logs have the same view of origin, or −1 if there is none.
+   * The logs are identical up to that op.
    */
   public long agreement(LogShape other) {
     long floor = Math.max(base, other.base);
@@ -99,13 +99,13 @@ public record LogShape(
       if (mine == theirs) {
         return at;
       }
-      // Views of origin never decrease along a log, so the later run has no equal further down.
+      // Views never decrease along a log, so no op in the run with the higher view can match.
       at = (mine > theirs ? firstOpOfRun(at) : other.firstOpOfRun(at)) - 1;
     }
     return -1;
   }
 
-  /** The same log without what follows {@code last}. */
+  /** Returns this shape truncated after {@code last}. */
   public LogShape cutAfter(long last) {
     Check.that(has(last), "op %s is outside of %s..%s", last, base, op);
     if (last == op) {
@@ -120,7 +120,7 @@ public record LogShape(
     return new LogShape(base, baseView, kept, last, null);
   }
 
-  /** The same log described from behind {@code newBase} on. */
+  /** Returns the suffix of this shape after {@code newBase}. */
   public LogShape from(long newBase) {
     Check.that(has(newBase), "op %s is outside of %s..%s", newBase, base, op);
     List<Run> kept = new ArrayList<>();
@@ -137,7 +137,8 @@ public record LogShape(
   }
 
   /**
-   * What is still to come of this log after {@code entry}, which must be its op; null if nothing.
+   * Returns the suffix after {@code entry}, which must belong to this log, or null if it is the
+   * last op.
    */
   public @Nullable LogShape behind(Entry entry) {
     long at = entry.slot();

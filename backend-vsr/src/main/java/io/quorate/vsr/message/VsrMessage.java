@@ -11,18 +11,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one VSR replica may say to another (VR Revisited, VRR for short). Each message may be
- * lost, repeated, delayed and overtaken; each says what the sender knew when it left. The group's
- * configuration epoch travels with each of them; until there is reconfiguration it is {@link
- * #CONFIGURATION}.
+ * A message between VSR replicas, based on Viewstamped Replication Revisited (VRR). Messages may be
+ * lost, duplicated, delayed or reordered, so each reflects only the sender's state at the time it
+ * was sent. Every message carries an epoch-number field, which is always {@link #CONFIGURATION}.
  */
 public sealed interface VsrMessage extends ProtocolMessage {
-  /** The one configuration epoch there is (VRR §7). */
+  /**
+   * The constant value of the epoch-number field (VRR §7). Reconfiguration uses view ranges
+   * instead.
+   */
   long CONFIGURATION = 0;
 
   /**
-   * The sender's view, to which a quorum of votes moved it; durable at the sender before any
-   * message of that view leaves.
+   * Returns the sender's view-number, which a quorum has voted for. The sender persists it before
+   * sending any message in that view.
    */
   long view();
 
@@ -36,34 +38,35 @@ public sealed interface VsrMessage extends ProtocolMessage {
     return !bringsEntries();
   }
 
-  /** Only the primary of the view says so. */
+  /** A message that only the primary of the view sends. */
   sealed interface OfPrimary extends VsrMessage {}
 
-  /** Only the primary of the view can do something about it. */
+  /** A message that only the primary of the view handles. */
   sealed interface ToPrimary extends VsrMessage {}
 
   /**
-   * A vote for a change to {@code proposed} (VRR §4.2 step 1). The sender stays in its view; the
-   * vote is volatile and expires.
+   * A vote to change to view {@code proposed} (VRR §4.2 step 1). The sender stays in its current
+   * view. The vote is not persisted, and it expires.
    *
-   * @param proposed later than the view; mostly the next one
-   * @param yields whether the sender is the primary of {@code view}, and either will not lead it
-   *     any more or wants to be followed by another: others need not miss it first
+   * @param proposed a later view, usually the next one
+   * @param yields true if the sender is the primary of {@code view} and is stepping down or
+   *     transferring leadership, so backups need not wait for their timeout
    */
   record StartViewChange(long view, long proposed, boolean yields) implements VsrMessage {}
 
   /**
-   * The log of a replica, for the primary of {@code view} (VRR §4.2 step 2). The view and
-   * everything that this says of the log are durable.
+   * Reports a replica's log to the primary of {@code view} (VRR §4.2 step 2). Sent after the view
+   * and the reported log are durable.
    *
-   * @param lastNormalView latest view whose log the sender has installed (v' in the paper)
-   * @param commit last op that it knows to be committed
-   * @param log what its log consists of
-   * @param bodies it holds every op of that log up to here; the rest it knows only by name
-   * @param faulty ops up to {@code bodies} whose bytes are damaged there, ascending: perhaps
-   *     acknowledged, so never denied
-   * @param incarnations members that are known to have lost their disks, the sender perhaps among
-   *     them: offers of their earlier incarnations are void
+   * @param lastNormalView the latest view whose log the sender has installed (v' in the paper)
+   * @param commit the sender's commit-number
+   * @param log the shape of the sender's log
+   * @param bodies the last op that the sender stores; for later ops it knows only the view of
+   *     origin
+   * @param faulty the damaged ops up to {@code bodies}, in ascending order. The sender may have
+   *     acknowledged them, so it never nacks them
+   * @param incarnations the members known to have lost their disks, possibly including the sender.
+   *     Logs reported by their earlier incarnations are invalid
    */
   record DoViewChange(
       long view,
@@ -74,13 +77,13 @@ public sealed interface VsrMessage extends ProtocolMessage {
       List<Long> faulty,
       List<Incarnation> incarnations)
       implements VsrMessage {
-    /** The log of a replica that knows of no lost disk. */
+    /** Creates a message from a replica that knows of no disk loss. */
     public DoViewChange(
         long view, long lastNormalView, long commit, LogShape log, long bodies, List<Long> faulty) {
       this(view, lastNormalView, commit, log, bodies, faulty, List.of());
     }
 
-    /** Whether the sender can give the op that was prepared in this view. */
+    /** Returns true if the sender has an intact copy of the op with this view of origin. */
     public boolean holds(long op, long viewOfOrigin) {
       return op <= bodies
           && op > log.base()
@@ -90,8 +93,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
     }
 
     /**
-     * Whether the sender surely never acknowledged the op that was prepared in this view. Rule:
-     * Never deny a damaged op.
+     * Returns true if the sender definitely never acknowledged the op with this view of origin (a
+     * nack). Rule: Never deny a damaged op.
      */
     public boolean denies(long op, long viewOfOrigin) {
       if (op <= log.base() || faulty.contains(op)) {
@@ -102,40 +105,41 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * The log of a new view, from its primary (VRR §4.2 step 3), who holds all of it durably, or held
-   * it when the view began.
+   * Announces the log of a new view (VRR §4.2 step 3). The primary had that entire log on disk when
+   * the view started.
    *
-   * @param commit last committed op
-   * @param nonce the question that this answers, see {@link RequestStartView}; 0 if none
+   * @param commit the primary's commit-number
+   * @param nonce the nonce of the {@link RequestStartView} that this answers, or 0
    */
   record StartView(long view, long commit, LogShape log, long nonce) implements OfPrimary {}
 
   /**
-   * Asks the primary for {@link StartView}: the sender knows of the view, not of its log.
+   * Requests {@link StartView} from the primary. The sender has entered the view but lacks its log.
    *
-   * @param nonce not 0 if the sender does not trust the end of its own log; then what it had
-   *     acknowledged before no longer counts
+   * @param nonce nonzero if the sender may have lost the tail of its log, in which case the primary
+   *     discards its earlier acknowledgements
    */
   record RequestStartView(long view, long nonce) implements ToPrimary {}
 
   /**
-   * The sender has lost its disk, and does not know what it may have promised (VRR §4.3).
+   * Starts recovery for a replica that has lost its disk, including its promises (VRR §4.3).
    *
-   * @param view of which it has heard since
-   * @param incarnation number of this recovery, from 1
-   * @param nonce of the sender's start, not 0
+   * @param view the latest view that the sender has seen since the loss
+   * @param incarnation the number of this recovery, at least 1
+   * @param nonce a nonzero value that identifies this start of the sender
    */
   record Recovery(long view, long incarnation, long nonce) implements VsrMessage {}
 
   /**
-   * Answer to {@link Recovery}, of replicas in normal operation only; durable at the sender that
-   * earlier incarnations of the receiver count for nothing.
+   * The reply to {@link Recovery}, sent only in normal operation. The sender first persists the new
+   * incarnation, which invalidates the receiver's earlier ones.
    *
-   * @param incarnation as asked if granted, else one that an earlier start has taken
-   * @param nonce as asked
-   * @param granted whether the receiver may be this incarnation
-   * @param primary whether the sender is primary of the view
-   * @param incarnations members that are known to have lost their disks
+   * @param incarnation the requested number if granted, otherwise one that an earlier start has
+   *     claimed
+   * @param nonce the request's nonce
+   * @param granted whether the receiver may use the requested number
+   * @param primary whether the sender is the primary and allows recovery in its view
+   * @param incarnations the members known to have lost their disks
    */
   record RecoveryResponse(
       long view,
@@ -146,7 +150,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       List<Incarnation> incarnations)
       implements VsrMessage {}
 
-  /** An op and its place (VRR §4.1 step 3); not yet durable at the primary. */
+  /** Replicates one op (VRR §4.1 step 3). Sent before the op is durable on the primary. */
   record Prepare(long view, long commit, Entry entry) implements OfPrimary {
     @Override
     public boolean bringsEntries() {
@@ -155,28 +159,28 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * The sender has, durably and in the log of this view, every op up to {@code op} (VRR §4.1 step
-   * 4); cumulative.
+   * Acknowledges that every op of this view's log up to {@code op} is durable on the sender (VRR
+   * §4.1 step 4).
    *
-   * @param hash H(op), null if not at hand
-   * @param checkpoint last op of its newest durable snapshot
+   * @param hash the chain hash of that op, or null if it is not in memory
+   * @param checkpoint the last op in the sender's newest durable snapshot
    */
   record PrepareOk(long view, long op, @Nullable ChainHash hash, long checkpoint)
       implements ToPrimary {}
 
   /**
-   * A sign of life (VRR §4.1 step 6), sent every heartbeat.
+   * The primary's periodic heartbeat (VRR §4.1 step 6).
    *
-   * @param op the primary's last op; 0 if it says only that the primary lives
-   * @param commit last committed op
-   * @param checkpoint last op that a quorum can restore from its own snapshots
-   * @param round number of the primary's read round; echoed, so that it proves the primary
-   * @param quorumAgeNanos at most this long ago a quorum still confirmed the primary; {@link
-   *     Long#MAX_VALUE} when it does not know
-   * @param echoedRound highest round that the primary knows this backup to have echoed
-   * @param sentNanos the primary's monotonic clock, echoed
-   * @param pauseNanos how much later than usual the next sign of life comes; 0: it does not, see
-   *     {@link io.quorate.core.quorum.Quiescence}
+   * @param op the primary's op-number, or 0 in a heartbeat that only signals liveness
+   * @param commit the primary's commit-number
+   * @param checkpoint the last op that a quorum can restore from its own snapshots
+   * @param round the heartbeat round, which backups echo to confirm the primary for reads
+   * @param quorumAgeNanos an upper bound on the time since a quorum last confirmed the primary, or
+   *     {@link Long#MAX_VALUE} if unknown
+   * @param echoedRound the highest round that the primary has seen this backup echo
+   * @param sentNanos the primary's monotonic clock, which the backup echoes
+   * @param pauseNanos the extra delay before the next heartbeat, or 0 for none; see {@link
+   *     io.quorate.core.quorum.Quiescence}
    */
   record Commit(
       long view,
@@ -190,7 +194,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long pauseNanos)
       implements OfPrimary {
 
-    /** A message that announces no pause. */
+    /** Creates a message that announces no pause. */
     public Commit(
         long view,
         long op,
@@ -203,7 +207,9 @@ public sealed interface VsrMessage extends ProtocolMessage {
       this(view, op, commit, checkpoint, round, quorumAgeNanos, echoedRound, sentNanos, 0);
     }
 
-    /** What names the last op tells whether all ops have arrived, and so must come after them. */
+    /**
+     * Returns true only without an op-number, which backups use to detect missing Prepare messages.
+     */
     @Override
     public boolean mayOvertake() {
       return op == 0;
@@ -211,12 +217,12 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * Answer to {@link Commit}; says what {@link PrepareOk} says, too.
+   * The reply to {@link Commit}. It also acknowledges ops, like {@link PrepareOk}.
    *
-   * @param round of the sign of life
-   * @param sentNanos of the sign of life
-   * @param wallNanos the backup's wall clock when it answered
-   * @param diskFull whether its disk has room for hardly more than votes
+   * @param round copied from the heartbeat
+   * @param sentNanos copied from the heartbeat
+   * @param wallNanos the backup's wall clock when it replied
+   * @param diskFull whether the backup's disk has free space for little more than votes
    */
   record CommitOk(
       long view,
@@ -228,7 +234,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long wallNanos,
       boolean diskFull)
       implements ToPrimary {
-    /** The answer of a replica with room. */
+    /** Creates a reply from a replica that has free disk space. */
     public CommitOk(
         long view,
         long op,
@@ -242,13 +248,13 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * Asks for the ops from {@code fromOp} on (VRR §5.2).
+   * Requests ops starting at {@code fromOp}, like GetState in VRR §5.2.
    *
-   * @param throughOp the last one wanted; {@link Long#MAX_VALUE} for all there are
+   * @param throughOp the last op requested, or {@link Long#MAX_VALUE} for all
    */
   record GetPrepares(long view, long fromOp, long throughOp) implements VsrMessage {}
 
-  /** Ops as asked for; nothing is said of whether they are committed. */
+  /** The requested ops, which may or may not be committed. */
   record Prepares(long view, List<Entry> entries) implements VsrMessage {
     @Override
     public boolean bringsEntries() {
@@ -257,10 +263,10 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * Part of a snapshot, for a backup whose next op is no longer in the primary's log (VRR §5.2).
+   * One chunk of a snapshot, for a backup whose next op the primary has compacted (VRR §5.2).
    *
-   * @param snapshot which
-   * @param offset of the first byte
+   * @param snapshot the snapshot being transferred
+   * @param offset the position of the chunk's first byte in the snapshot
    */
   record StateChunk(long view, SnapshotRef snapshot, long offset, byte[] bytes)
       implements OfPrimary {
@@ -275,21 +281,21 @@ public sealed interface VsrMessage extends ProtocolMessage {
     }
   }
 
-  /** Asks for the next part; everything before {@code nextOffset} is written. */
+  /** Acknowledges the snapshot bytes before {@code nextOffset} and requests the next chunk. */
   record StateAck(long view, String snapshotId, long nextOffset) implements ToPrimary {}
 
   /**
-   * Who belongs to the group since a change that is committed (VRR §7.1). Told when it becomes
-   * known, and to whoever seems not to know it.
+   * Announces a committed configuration (VRR §7.1). A replica sends it when it learns of new
+   * voters, and to any peer whose configuration appears to be stale.
    */
   record Members(long view, GroupView members) implements VsrMessage {}
 
-  /** The sender does not know who belongs to the group in the receiver's view. */
+  /** Requests the configuration of the receiver's view. */
   record GetMembers(long view) implements VsrMessage {}
 
-  /** Up to which op must a read be served now? */
+  /** Requests the op that a backup must apply before it serves a read. */
   record ReadIndex(long view, long requestId) implements ToPrimary {}
 
-  /** Answer to {@link ReadIndex}, once a quorum has confirmed the primary. */
+  /** The reply to {@link ReadIndex}, sent once a quorum has confirmed the primary. */
   record ReadIndexReply(long view, long requestId, long op) implements VsrMessage {}
 }

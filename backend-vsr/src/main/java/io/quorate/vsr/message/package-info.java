@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What VSR replicas say to each other, and the one thing that several messages speak of:
- * the shape of a log.
+ * Internal: The messages that VSR replicas exchange, and the log summary that several of them
+ * carry.
  *
  * <p>Starting points: {@link io.quorate.vsr.message.VsrMessage}, {@link
  * io.quorate.vsr.message.LogShape}.

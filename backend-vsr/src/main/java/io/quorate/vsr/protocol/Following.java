@@ -33,8 +33,8 @@ import io.quorate.vsr.protocol.viewchange.ViewChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica that does not lead makes of its primary's messages: takes the log of the view,
- * then op after op, a snapshot where ops are gone, and its own trustworthiness back.
+ * Handles the primary's messages on the other replicas. It installs the log of the view, appends
+ * ops, receives snapshots in place of compacted ops, and completes recovery.
  */
 final class Following {
   private final VsrLog log;
@@ -50,7 +50,6 @@ final class Following {
 
   private @Nullable LogShape awaited;
 
-  /** Works on the given parts of a replica. */
   Following(
       VsrLog log,
       Group group,
@@ -72,17 +71,17 @@ final class Following {
     this.intake = new SnapshotIntake(log);
   }
 
-  /** Whether a snapshot must come before the log of the view. */
+  /** Returns true if a snapshot is needed before the log of the view can be installed. */
   boolean awaitsSnapshot() {
     return awaited != null;
   }
 
-  /** What was under way in the last view no longer matters. */
+  /** Discards pending state from the previous view. */
   void forget() {
     awaited = null;
   }
 
-  /** Whether there is a primary whose log this one follows. */
+  /** Returns true if this replica follows a known primary and can request ops from it. */
   boolean mayAsk() {
     return log.lastNormalView() == log.view()
         && state.status() != Status.PRIMARY
@@ -90,7 +89,7 @@ final class Following {
         && (!log.muted() || recovery.follows());
   }
 
-  /** A message of the primary of the current view. */
+  /** Handles a message from the primary of the current view. */
   void onMessage(NodeId from, OfPrimary message, long applied, Now now, Effects out) {
     Check.that(
         from.equals(group.primaryOf(log.view())),
@@ -126,7 +125,7 @@ final class Following {
     return knows;
   }
 
-  /** The log of the view (VRR §4.2 step 5). */
+  /** Installs the log of the view (VRR §4.2 step 5). */
   private void onStartView(NodeId from, StartView start, Now now, Effects out) {
     boolean installed = log.lastNormalView() == log.view();
     if (log.muted() ? !recovery.isAnswer(start.nonce()) || recovery.follows() : installed) {
@@ -139,7 +138,7 @@ final class Following {
       return;
     }
     if (log.commit() < start.log().base()) {
-      // What comes next is in no log any more: a snapshot must come first (VRR §5.2).
+      // The primary has compacted the next op, so a snapshot is needed first (VRR §5.2).
       awaited = start.log();
       log.send(
           new Outgoing(from, new GetPrepares(log.view(), log.commit() + 1, Long.MAX_VALUE)), out);
@@ -159,7 +158,7 @@ final class Following {
     backup.acknowledge(primary);
   }
 
-  /** Is trustworthy again if what it lacked is durable. */
+  /** Returns to normal operation once the recovered ops are durable. */
   void completeRecovery(Now now, Effects out) {
     NodeId primary = state.primary();
     if (primary != null && recovery.completes(out)) {
@@ -168,7 +167,7 @@ final class Following {
     }
   }
 
-  /** Ops that were asked for. */
+  /** Handles ops requested for a repair, a view change or state transfer. */
   void onPrepares(NodeId from, Prepares prepares, Now now, Effects out) {
     boolean mended = repair.take(prepares.entries(), now);
     if (viewChange.completing()) {
@@ -191,10 +190,12 @@ final class Following {
     }
   }
 
-  /** Part of a snapshot was written. */
+  /**
+   * Handles a written snapshot chunk, and installs the snapshot if it is complete and still needed.
+   */
   void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
     NodeId primary = state.status() == Status.PRIMARY ? null : state.primary();
-    // Who is not certain of its log knows the view's by its primary's answer alone.
+    // A recovering replica may trust only the log that the primary sent in reply to its request.
     // Rule: Take no part with an uncertain log.
     boolean follows = log.lastNormalView() == log.view() && (!log.muted() || recovery.follows());
     SnapshotRef complete = intake.onWritten(received, primary, out);
@@ -203,7 +204,7 @@ final class Following {
     }
     LogShape known = awaited == null && follows ? log.shape() : awaited;
     if (primary == null || known == null || !intake.isNeeded(complete, known, applied)) {
-      // Not offered as ours: nobody may cut the log behind what is not applied here.
+      // Do not record it as our checkpoint, or the log could be compacted past the applied op.
       out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is not needed now"));
       return;
     }
@@ -216,14 +217,14 @@ final class Following {
       return;
     }
     if (complete.slot() > log.commit() && log.continues(complete)) {
-      log.commitTo(complete.slot()); // what follows it stays until the log of the view is installed
+      log.commitTo(complete.slot()); // later ops stay until the log of the view is installed
     }
     if (complete.slot() > log.commit()) {
       log.beginBehind(complete, known);
       followWithLog(primary, log.op(), now, out);
     } else {
       log.offer(complete);
-      log.compactThrough(complete); // it takes the place of what is damaged
+      log.compactThrough(complete); // the snapshot replaces the damaged ops
     }
     log.flush(now, out);
     out.install(complete);

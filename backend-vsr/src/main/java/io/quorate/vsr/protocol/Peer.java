@@ -36,14 +36,15 @@ final class Peer extends Follower {
     return acknowledged == lastSlot ? "current" : "behind";
   }
 
-  /** Last op that it can restore from a snapshot of its own. */
+  /** Returns the last op that the backup can restore from its own snapshot. */
   long checkpoint() {
     return checkpoint;
   }
 
   /**
-   * Whether to send it a new op. One that is slow is not: it would hold ever more memory here, and
-   * learns from signs of life what to ask for.
+   * Records a new op as in flight and returns true, unless the backup is too slow. Queuing ops for
+   * a slow backup would use unbounded memory, so it must detect missing ops from heartbeats and
+   * fetch them.
    */
   boolean takes(Entry op) {
     asks |= inFlight.full();
@@ -53,13 +54,13 @@ final class Peer extends Follower {
     return !asks;
   }
 
-  /** It has everything up to the last op, or was sent that: what follows may be sent unasked. */
+  /** Resumes pushing new ops, because the backup has acknowledged or been sent the entire log. */
   void keepsUp() {
     asks = false;
     inFlight.clear();
   }
 
-  /** Whether ops are on their way behind which a sign of life must not wait. */
+  /** Returns true if enough bytes may be in flight to delay a heartbeat queued behind them. */
   boolean isCrowded() {
     return asks || inFlight.isCrowd();
   }
@@ -75,13 +76,14 @@ final class Peer extends Follower {
     }
   }
 
-  /** Records the op in place of which it is sent a snapshot. */
+  /** Records the missing op that triggered the snapshot transfer. */
   void lacks(long op) {
     missingOp = op;
   }
 
   /**
-   * Returns the last round that had begun when it first asked to recover with this nonce.
+   * Returns the heartbeat round that was current at the backup's first recovery request with this
+   * nonce.
    *
    * @param nonce never 0
    */
@@ -93,12 +95,12 @@ final class Peer extends Follower {
     return recoveryRound;
   }
 
-  /** Its disk lost ops that it had acknowledged. */
+  /** Discards the backup's acknowledgements after its disk has lost ops. */
   void forgetAcknowledged() {
     acknowledged = 0;
   }
 
-  /** Its disk was lost, snapshots included. */
+  /** Discards the backup's acknowledgements and checkpoint after it has lost its disk. */
   void forgetAll() {
     acknowledged = 0;
     checkpoint = 0;

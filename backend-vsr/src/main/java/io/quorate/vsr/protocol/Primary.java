@@ -131,7 +131,7 @@ final class Primary implements LeaderProtocol {
     }
   }
 
-  /** An op of the protocol itself, without commands. */
+  /** Prepares an internal op that has no commands. */
   private void prepareControl(EntryKind kind, byte[] payload, Now now, Effects out) {
     long time = clock.stamp(log.timeFloorNanos(), now);
     prepare(log.seal(kind, payload, time), out);
@@ -201,7 +201,7 @@ final class Primary implements LeaderProtocol {
 
   private void acknowledge(
       Peer peer, long op, @Nullable ChainHash hash, long checkpoint, Now now, Effects out) {
-    // In our view nobody can hold an op that we have not prepared, or a different one.
+    // In this view, a backup can hold only ops that are in the primary's log.
     Check.that(op <= log.last(), "op %s acknowledged beyond the last, %s", op, log.last());
     ChainHash own = hash == null || op < log.base().slot() ? null : log.hashAt(op);
     Check.that(
@@ -221,8 +221,8 @@ final class Primary implements LeaderProtocol {
   void advanceCommit(Now now, Effects out) {
     commitTo(replicated(), out);
     if (log.commit() >= inherited) {
-      // From now on commit is not behind what earlier primaries acknowledged.
-      // Rule: Commit what was inherited before reading.
+      // The commit-number now covers every op that earlier primaries acknowledged. Rule: Commit
+      // what was inherited before reading.
       heartbeats.startServing(now, out);
     }
   }
@@ -235,8 +235,8 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Returns the last op that is durable on a quorum. Other voters take over only once a quorum of
-   * them, too, has the whole log up to their configuration. Rule: Let the old voters end with the
+   * Returns the last op that is durable on a quorum. A configuration with new voters counts only
+   * once a quorum of them also has the log up to that entry. Rule: Let the old voters end with the
    * change.
    */
   private long replicated() {
@@ -288,7 +288,7 @@ final class Primary implements LeaderProtocol {
     peers.all().sort(Comparator.comparing(Peer::node));
   }
 
-  /** A learner, or a replica that lags, has heard who belongs to the group. */
+  /** Sends StartView to a learner or lagging replica that was just sent the configuration. */
   void onGetMembers(NodeId from, Effects out) {
     if (peers.find(from) != null) {
       startView(from, 0, out);

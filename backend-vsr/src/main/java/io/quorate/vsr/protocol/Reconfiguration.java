@@ -17,13 +17,13 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** How replicas learn who belongs to their group by now, and tell those who lag (VRR §7.1). */
+/** Adopts committed configurations and sends them to replicas with a stale one (VRR §7.1). */
 record Reconfiguration(VsrLog log, Group group) {
   /**
-   * Takes up other members as soon as their configuration is known to be committed. Whoever hears
-   * of other voters first tells all whom it concerns.
+   * Adopts a new configuration once it is known to be committed. If the voters have changed,
+   * notifies all old and new members.
    *
-   * @return in which view those voters begin; 0 if they are the same
+   * @return the first view of the new voters, or 0 if the voters are unchanged
    */
   long takeUp(@Nullable Primary leading, Now now, Effects out) {
     GroupView latest = log.members();
@@ -48,8 +48,10 @@ record Reconfiguration(VsrLog log, Group group) {
   }
 
   /**
-   * Whether sender and receiver know different voters, or one does not know the other; then the one
-   * that lags is told.
+   * Handles membership messages, and messages from an unknown peer or another configuration. The
+   * replica with the stale configuration is sent the newer one.
+   *
+   * @return true if the message must not be processed further
    */
   boolean differ(NodeId from, VsrMessage message, @Nullable Primary leading, Effects out) {
     if (message instanceof Members told) {

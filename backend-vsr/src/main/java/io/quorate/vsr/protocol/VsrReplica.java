@@ -58,12 +58,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One VSR replica: knows the rules about views (VRR §4) and hands everything else to whom it
- * concerns. Each step ends with at most one write, which holds back what may leave only after it.
+ * One VSR replica. It compares view-numbers (VRR §4) and dispatches each input. A step ends with at
+ * most one write, which holds back the messages that depend on it.
  *
- * <p>Invariants: a {@link Primary} exists exactly while the status is {@code PRIMARY}; no message
- * of another view than the current one reaches a handler; a replica follows a primary only with the
- * log of the current view, or the beginning of it.
+ * <p>Invariants: a {@link Primary} exists exactly while the status is {@code PRIMARY}. Handlers see
+ * only messages of the current view, except for recovery requests and membership messages. A
+ * replica follows a primary only if its log is a prefix of the current view's log.
  */
 public final class VsrReplica implements ReplicaCore {
   private final VsrConfig config;
@@ -90,7 +90,7 @@ public final class VsrReplica implements ReplicaCore {
   private long applied;
   private Now lastNow = new Now(0, 0);
 
-  /** Makes the core of one replica; it does nothing before {@link #restore}. */
+  /** Creates a replica, which is inactive until {@link #restore} is called. */
   public VsrReplica(Seat seat, VsrConfig config) {
     this.config = config;
     this.self = seat.self();
@@ -200,7 +200,7 @@ public final class VsrReplica implements ReplicaCore {
     Check.that(applied <= log.commit(), "applied %s beyond commit %s", applied, log.commit());
   }
 
-  /** What follows from the step, whatever it was. */
+  /** Runs after every input: applies pending role changes and requests missing or damaged ops. */
   private void settle(Now now, Effects out) {
     noticeView();
     noticeMembers(now, out);
@@ -251,7 +251,7 @@ public final class VsrReplica implements ReplicaCore {
     }
   }
 
-  /** What was under way in the last view no longer matters. */
+  /** Discards pending state from the previous view if the view has changed. */
   private void noticeView() {
     if (viewSeen != log.view()) {
       viewSeen = log.view();
@@ -327,7 +327,8 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   /**
-   * Tells whoever takes part in an earlier view that there is a later one, if this one leads it.
+   * Handles a message from an earlier view. A primary or a recovering replica may notify the sender
+   * of the current view.
    */
   private void onEarlierView(NodeId from, VsrMessage message, Now now, Effects out) {
     Primary leading = primary;

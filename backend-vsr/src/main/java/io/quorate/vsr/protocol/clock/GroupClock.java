@@ -11,19 +11,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the wall clocks of a majority agree on, as their primary sees it. Each answer to a sign of
- * life says what the backup's clock showed at some instant between question and answer. The primary
- * stamps with its own clock, held within what a majority agrees on. No clock makes consensus time
- * jump once the view has begun. Rule: Stamp ops by a majority of clocks.
+ * Estimates, on the primary, the time on which a majority of wall clocks agree. Each heartbeat
+ * reply samples a backup's clock at some point during the round trip. The primary timestamps ops
+ * with its own clock, clamped to the majority's interval. Once the view has started, no clock can
+ * make consensus time jump. Rule: Stamp ops by a majority of clocks.
  */
 public final class GroupClock {
-  /** A sample counts for so long; clocks drift apart meanwhile by less than the tolerance. */
+  /** How long a sample stays valid. Clock drift over this period is less than the tolerance. */
   private static final long SAMPLE_LIFE_NANOS = 10_000_000_000L;
 
   /**
-   * A backup's wall clock minus our monotonic clock.
+   * A backup's wall clock minus the local monotonic clock.
    *
-   * @param roundTripNanos how long question and answer took together
+   * @param roundTripNanos the round-trip time of the heartbeat
    */
   private record Sample(Interval offset, long roundTripNanos, long atNanos) {}
 
@@ -33,10 +33,10 @@ public final class GroupClock {
   private @Nullable SteadyTime time;
 
   /**
-   * No clock is known but this replica's own.
+   * Creates a clock with no samples.
    *
-   * @param members of the group, this one included
-   * @param toleranceNanos by how much clocks may differ and still agree
+   * @param members the number of voters, including this replica
+   * @param toleranceNanos the error allowed for each clock, in either direction
    */
   public GroupClock(int members, long toleranceNanos) {
     this.majority = members / 2 + 1;
@@ -44,10 +44,10 @@ public final class GroupClock {
   }
 
   /**
-   * A backup answered.
+   * Records a clock sample from a heartbeat reply.
    *
-   * @param sentNanos our monotonic clock when it was asked
-   * @param wallNanos its wall clock when it answered
+   * @param sentNanos the local monotonic clock when the heartbeat was sent
+   * @param wallNanos the backup's wall clock when it replied
    */
   public void observe(NodeId node, long sentNanos, long wallNanos, Now now) {
     long nowNanos = now.monotonicNanos();
@@ -59,7 +59,7 @@ public final class GroupClock {
     if (known != null
         && nowNanos - known.atNanos < SAMPLE_LIFE_NANOS / 10
         && known.roundTripNanos < roundTrip) {
-      return; // the quicker one is the more exact one
+      return; // a shorter round trip gives a more accurate sample
     }
     long offset = wallNanos - nowNanos;
     samples.put(
@@ -70,21 +70,21 @@ public final class GroupClock {
             nowNanos));
   }
 
-  /** Whether a clock of this node is known that is not too old. */
+  /** Returns true if there is an unexpired sample from this node. */
   public boolean knows(NodeId node, Now now) {
     Sample known = samples.get(node);
     return known != null && now.monotonicNanos() - known.atNanos < SAMPLE_LIFE_NANOS;
   }
 
-  /** Whether a majority of the clocks agrees. */
+  /** Returns true if a majority of the clocks agree. */
   public boolean synchronised(Now now) {
     return agreement(now).sources() >= majority;
   }
 
   /**
-   * Consensus time for the next op. It begins with what a majority's clocks show, never before the
-   * floor, and goes on at the pace of time, following them slowly, should they be set. While there
-   * is no majority it keeps to the middle one of the clocks that are known.
+   * Returns the consensus time for the next op, which is at least {@code floorNanos}. It starts at
+   * the majority's time, advances with the monotonic clock, and slews gradually if the wall clocks
+   * are adjusted. While no majority agrees, it follows the median of the known clocks.
    */
   public long stamp(long floorNanos, Now now) {
     long shownNanos = shown(now);

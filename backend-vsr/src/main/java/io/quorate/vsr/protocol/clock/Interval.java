@@ -5,7 +5,7 @@ package io.quorate.vsr.protocol.clock;
 import io.quorate.core.check.Check;
 import java.util.List;
 
-/** Bounds of a number, both included. */
+/** A closed interval. */
 record Interval(long low, long high) {
   Interval {
     Check.that(low <= high, "interval %s..%s", low, high);
@@ -19,20 +19,21 @@ record Interval(long low, long high) {
     return low + (high - low) / 2;
   }
 
-  /** What most of the sources agree on (Marzullo 1984), and how many do. */
+  /**
+   * The interval on which the most sources agree (Marzullo 1984), and the number of those sources.
+   */
   record Agreement(Interval interval, int sources) {}
 
   /**
-   * The part that lies in as many of the intervals as possible; the lowest such part if there are
-   * several.
+   * Returns the range contained in the largest number of intervals. Ties go to the lowest range.
    *
-   * @param sources at least one
+   * @param sources at least one interval
    */
   static Agreement agreement(List<Interval> sources) {
     Interval best = sources.get(0);
     int most = 0;
     for (Interval candidate : sources) {
-      // Where most overlap, the overlap begins where one of them begins.
+      // The best overlap always starts at the lower bound of some interval.
       int count = 0;
       long high = Long.MAX_VALUE;
       for (Interval other : sources) {

@@ -13,13 +13,13 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The members in order of their names (VRR §4: the configuration), and what they may decide. When
- * voters change, a new <em>term of the configuration</em> begins (VRR §7: epoch): its views are
- * numbered from the next million on, so that views compare as in one group, and each belongs to one
- * configuration.
+ * The configuration (VRR §4): the members, sorted by name, and their quorums. Each change of voters
+ * starts a new <em>configuration term</em> (an epoch in VRR §7), whose views are numbered from the
+ * next multiple of one million. Views are therefore ordered across configurations, and each belongs
+ * to exactly one.
  */
 public final class Group {
-  /** Views in one term of a configuration: more than can pass before the next one is known. */
+  /** Views reserved for each configuration term. A term is assumed never to use them all. */
   private static final long VIEWS = 1_000_000;
 
   private static final Quorums OF_NOBODY = new Quorums(1, 1, 1);
@@ -33,10 +33,10 @@ public final class Group {
   private Quorums quorums = OF_NOBODY;
 
   /**
-   * The group as one replica sees it.
+   * Creates one replica's record of the group.
    *
-   * @param quorumsOf a number of voters; throws {@link IllegalArgumentException} where the settings
-   *     fit no such group
+   * @param quorumsOf returns the quorum sizes for a number of voters, or throws {@link
+   *     IllegalArgumentException} if the settings are invalid for that number
    */
   public Group(NodeId self, Configuration founders, IntFunction<Quorums> quorumsOf) {
     this.self = self;
@@ -44,7 +44,7 @@ public final class Group {
     become(founders);
   }
 
-  /** Other members, or other parts for them, from now on. */
+  /** Switches to a new configuration. */
   public void become(Configuration next) {
     configuration = next;
     members = next.voters();
@@ -59,56 +59,59 @@ public final class Group {
     otherVoters.remove(self);
   }
 
-  /** The members, as they are written in the log. */
+  /** Returns the configuration in the form stored in the log. */
   public Configuration configuration() {
     return configuration;
   }
 
-  /** This member. */
+  /** Returns the ID of this replica. */
   public NodeId self() {
     return self;
   }
 
-  /** All who vote, ascending. */
+  /** Returns the voters, sorted by name. */
   public List<NodeId> members() {
     return members;
   }
 
-  /** All who get the log, but this one, ascending. */
+  /** Returns all other members, including learners, sorted by name. */
   public List<NodeId> others() {
     return others;
   }
 
-  /** All who vote, but this one, ascending. */
+  /** Returns the other voters, sorted by name. */
   public List<NodeId> otherVoters() {
     return otherVoters;
   }
 
-  /** How many decide. */
+  /** Returns the quorum sizes. */
   public Quorums quorums() {
     return quorums;
   }
 
-  /** Whether this is a member. */
+  /** Returns true if the node is a member. */
   public boolean has(NodeId node) {
     return configuration.has(node);
   }
 
-  /** Whether this member votes, and may be primary. */
+  /** Returns true if the node is a voter, and can therefore become primary. */
   public boolean votes(NodeId node) {
     return members.contains(node);
   }
 
-  /** Whether a view is of an earlier (−1), of this (0) or of a later (1) configuration. */
+  /**
+   * Returns −1, 0 or 1 if the view belongs to an earlier, the current or a later configuration
+   * term.
+   */
   public int compareTerm(long view) {
     return Long.compare(view / VIEWS, configuration.firstEpoch() / VIEWS);
   }
 
   /**
-   * Places the founding voters in the term of a replica's own view. They normally decide in the
-   * first term, but a group that is restored from a backup starts in a later one, and its log does
-   * not name that term. A replica enters only views of its own configuration's term, so the view
-   * does. The result has a slot above 0, so that it is sent to replicas without a view.
+   * Assigns the initial voters to the configuration term of a replica's own view. They normally
+   * belong to the first term, but a group restored from a backup starts in a later one that its log
+   * does not record. The view identifies that term, because a replica enters only views of its own
+   * configuration. The result has a slot above 0, so that it is sent to replicas without a view.
    *
    * @return {@code members} itself if the voters have changed, or the view is in the first term
    */
@@ -120,7 +123,9 @@ public final class Group {
     return new GroupView(Math.max(1, members.slot()), known.from(view - view % VIEWS));
   }
 
-  /** The first view in which these voters decide, {@code primary} being the first of them. */
+  /**
+   * Returns the first view of the next configuration term in which {@code primary} is the primary.
+   */
   public static long firstViewOf(Configuration next, NodeId primary, long view) {
     long first = (view / VIEWS + 1) * VIEWS;
     while (!next.voters().get((int) (first % next.voters().size())).equals(primary)) {
@@ -129,17 +134,19 @@ public final class Group {
     return first;
   }
 
-  /** Who is primary in a view: they take turns (VRR §4.2). */
+  /** Returns the primary of a view, chosen round-robin (VRR §4.2). */
   public NodeId primaryOf(long view) {
     return members.isEmpty() ? self : members.get((int) (view % members.size()));
   }
 
-  /** Whether this member is the primary of a view. */
+  /** Returns true if this replica is the primary of the view. */
   public boolean leads(long view) {
     return votes(self) && primaryOf(view).equals(self);
   }
 
-  /** The first view after {@code view} in which {@code node}, a member, is primary. */
+  /**
+   * Returns the first view after {@code view} whose primary is {@code node}, which must be a voter.
+   */
   public long nextViewOf(NodeId node, long view) {
     long next = view + 1;
     while (!primaryOf(next).equals(node)) {
@@ -148,7 +155,7 @@ public final class Group {
     return next;
   }
 
-  /** What a replication quorum has reached: the largest value that so many members have. */
+  /** Returns the highest value that a replication quorum has reached. */
   public long replicated(ToLongFunction<NodeId> value) {
     long[] values = new long[members.size()];
     for (int i = 0; i < values.length; i++) {
@@ -158,14 +165,14 @@ public final class Group {
     return values[values.length - quorums.replication()];
   }
 
-  /** Whether a replication quorum of another configuration has reached this value. */
+  /** Returns true if a replication quorum of {@code next} has reached this value. */
   public boolean isReplicated(Configuration next, long value, ToLongFunction<NodeId> valueOf) {
     long reached =
         next.voters().stream().filter(node -> valueOf.applyAsLong(node) >= value).count();
     return reached >= quorumsOf.apply(next.voters().size()).replication();
   }
 
-  /** Why the settings of this group do not fit so many voters; empty if they do. */
+  /** Returns why the quorum settings are invalid for this number of voters, or an empty string. */
   public String misfit(int voters) {
     try {
       Quorums unused = quorumsOf.apply(voters);

@@ -3,16 +3,16 @@
 package io.quorate.vsr.protocol.group;
 
 /**
- * How many replicas decide what, of {@code members}.
+ * The quorum sizes for a group of {@code members} voters.
  *
- * <p>Any replication quorum shares a replica with any view-change quorum, so a new view learns of
- * everything committed; any two view-change quorums share one, so a view has one log.
+ * <p>Every replication quorum intersects every view-change quorum, so a new view includes all
+ * committed ops. View-change quorums also intersect each other, so a view has only one log.
  *
- * @param replication so many must have an op durably before it is committed
- * @param viewChange so many must take part in a view change
+ * @param replication the number of replicas that must persist an op before it is committed
+ * @param viewChange the number of replicas that must take part in a view change
  */
 public record Quorums(int members, int replication, int viewChange) {
-  /** Refuses quorums that could miss each other. */
+  /** Validates that the quorums intersect. */
   public Quorums {
     if (replication < 1 || replication > members) {
       throw new IllegalArgumentException(
@@ -41,10 +41,10 @@ public record Quorums(int members, int replication, int viewChange) {
   }
 
   /**
-   * The quorums of a group.
+   * Computes the quorum sizes from the settings.
    *
-   * @param replication as configured, 0 for a majority
-   * @param viewChange as configured, 0 for the fewest that are enough
+   * @param replication the configured size, or 0 for a majority
+   * @param viewChange the configured size, or 0 for the smallest safe size
    */
   public static Quorums of(int members, int replication, int viewChange) {
     int majority = members / 2 + 1;
@@ -53,7 +53,7 @@ public record Quorums(int members, int replication, int viewChange) {
     return new Quorums(members, replicate, change);
   }
 
-  /** So many replicas that surely never acknowledged an op leave too few for a quorum of it. */
+  /** Returns the number of nacks that proves that an op never reached a replication quorum. */
   public int nack() {
     return members - replication + 1;
   }

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Who the members are, who is primary when, and how many make a quorum.
+ * Internal: Membership, primary selection and quorum sizes.
  *
  * <p>Starting point: {@link io.quorate.vsr.protocol.group.Group}.
  */

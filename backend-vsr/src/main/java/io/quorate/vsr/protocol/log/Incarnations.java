@@ -11,17 +11,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which members are known to have lost their disks, and whether this one has and does not know yet
- * what it may have promised. Part of the superblock; what changes goes with the next write.
+ * Tracks which members have lost their disks, and whether this replica is still recovering from
+ * such a loss. It is part of the superblock, so the next write persists any change.
  *
- * <p>Invariant: the number known of a member never decreases.
+ * <p>Invariant: a member's recorded incarnation number never decreases.
  */
 public final class Incarnations {
   private final TreeMap<NodeId, Incarnation> known = new TreeMap<>();
   private boolean diskLost;
   private boolean changed;
 
-  /** Nobody has lost anything. */
   Incarnations() {}
 
   void restore(Superblock found) {
@@ -31,36 +30,38 @@ public final class Incarnations {
     }
   }
 
-  /** Whether this replica's disk was lost, and it has not been told yet in which view to go on. */
+  /**
+   * Returns true if this replica has lost its disk and has not yet learned which view to resume in.
+   */
   public boolean diskLost() {
     return diskLost;
   }
 
-  /** What this replica may have promised is not known any more. */
+  /** Records that this replica may have lost its promises. */
   void forget() {
     diskLost = true;
     changed = true;
   }
 
-  /** The others have told in which view to go on. */
+  /** Records that this replica has learned from a quorum which view to resume in. */
   public void diskRegained() {
     Check.that(diskLost, "no disk was lost");
     diskLost = false;
     changed = true;
   }
 
-  /** The latest incarnation known of a member; null if it never lost its disk. */
+  /** Returns a member's latest known incarnation, or null if it never lost its disk. */
   public @Nullable Incarnation of(NodeId node) {
     return known.get(node);
   }
 
-  /** Its number; 0 if it never lost its disk. */
+  /** Returns a member's latest known incarnation number, or 0 if it never lost its disk. */
   public long numberOf(NodeId node) {
     Incarnation latest = known.get(node);
     return latest == null ? 0 : latest.number();
   }
 
-  /** All that is known, by name. */
+  /** Returns all known incarnations, sorted by member name. */
   public List<Incarnation> all() {
     return new ArrayList<>(known.values());
   }

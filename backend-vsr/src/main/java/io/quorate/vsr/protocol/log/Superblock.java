@@ -18,27 +18,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica must know of itself after a crash, beside its log.
+ * A replica's persistent state other than the log.
  *
  * <pre>
  * encoded: 1 byte format (1), 1 byte flags (1: muted, 2: a target follows, 4: its hash is known,
  * 8: the disk was lost, 16: incarnations follow, 32: members follow),
- * 8 bytes configuration epoch, 8 bytes view, 8 bytes last normal view; of the target 8 bytes base,
+ * 8 bytes configuration epoch, 8 bytes view, 8 bytes last normal view; target: 8 bytes base,
  * 8 bytes view of the base, 8 bytes op, 16 bytes hash, 4 bytes number of runs, and 16 bytes for
- * each: first op, view; of the incarnations 4 bytes their number, and for each 8 bytes number, 8
- * bytes nonce, 4 bytes length of the name, the name in ASCII; of the members 4 bytes length, and
- * what {@link GroupView} writes; at the end 4 bytes CRC32C
+ * each: first op, view; incarnations: 4 bytes count, and for each 8 bytes number, 8
+ * bytes nonce, 4 bytes length of the name, the name in ASCII; members: 4 bytes length, and
+ * the encoded {@link GroupView}; at the end 4 bytes CRC32C
  * </pre>
  *
  * @param lastNormalView latest view whose log this replica has installed
- * @param muted whether it may have lost what it had acknowledged, so that it must keep out of every
- *     quorum
- * @param target what the log of {@code lastNormalView} held behind the replica's own entries when
- *     it was installed; null if nothing
- * @param diskLost whether it was lost with all that the replica had promised (VRR §4.3), and the
- *     others have not yet told in which view to go on; then it is muted
+ * @param muted whether the replica may have lost acknowledged ops and is excluded from all quorums
+ * @param target the ops in the log of {@code lastNormalView} that the replica has yet to fetch, or
+ *     null if none
+ * @param diskLost whether the replica has lost its disk, including its promises (VRR §4.3), and has
+ *     not yet learned which view to resume in; implies {@code muted}
  * @param incarnations members that are known to have lost their disks
- * @param members of the group, once they have changed; null: as it was founded
+ * @param members the configuration after a membership change, or null for the initial one
  */
 public record Superblock(
     long view,
@@ -60,13 +59,13 @@ public record Superblock(
   private static final int MEMBERS = 32;
   private static final int TARGET_AT = 26;
 
-  /** What a replica has before its first write. */
+  /** The state of a replica before its first write. */
   public static final Superblock NONE = new Superblock(0, 0, false, null);
 
-  /** What a replica has whose disk was lost, and that must recover (VRR §4.3). */
+  /** The state of a replica that has lost its disk and must recover (VRR §4.3). */
   public static final Superblock LOST = new Superblock(0, 0, true, null, true, List.of(), null);
 
-  /** Of a replica in whose group nobody came or went. */
+  /** Creates a superblock for a group whose membership has never changed. */
   public Superblock(
       long view,
       long lastNormalView,
@@ -77,12 +76,12 @@ public record Superblock(
     this(view, lastNormalView, muted, target, diskLost, incarnations, null);
   }
 
-  /** Of a replica in whose group nobody ever lost a disk. */
+  /** Creates a superblock for a group with no membership change and no disk loss. */
   public Superblock(long view, long lastNormalView, boolean muted, @Nullable LogShape target) {
     this(view, lastNormalView, muted, target, false, List.of(), null);
   }
 
-  /** The bytes of this record. */
+  /** Serializes this record. */
   public byte[] encode() {
     int flags =
         (muted ? MUTED : 0)
@@ -117,7 +116,7 @@ public record Superblock(
     }
   }
 
-  /** Reads what {@link #encode} wrote; a record that is not whole halts the replica. */
+  /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static Superblock decode(byte[] bytes) {
     Check.that(
         bytes.length >= TARGET_AT + Integer.BYTES && bytes[0] == FORMAT,

@@ -25,18 +25,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * View, last normal view and log of one replica. Changes are gathered and become one write at
- * {@link #flush}, which also holds the messages back that promise something about them. Rule:
- * Promise only what is durable.
+ * The persistent state of one replica: view, last normal view and log. {@link #flush} batches
+ * changes into one write and holds back the messages that depend on them. Rule: Promise only what
+ * is durable.
  *
- * <p>The log of the last normal view is what is here up to {@link #last}, and behind it, by name
- * only, what {@link #target} says. The entries that are here are always the beginning of that log:
- * what conflicts with it goes in the same write that installs it, and nothing else ever goes. Rule:
- * Keep the old log until the new one is installed. The exception is a {@link #muted} replica, whose
- * entries may be those of an earlier view until it has installed its primary's log.
+ * <p>The log of the last normal view consists of the stored entries up to {@link #last}, followed
+ * by the missing ops that {@link #target} describes. The stored entries are always a prefix of that
+ * log: the write that installs it also truncates conflicting entries, and no others are ever
+ * truncated. Rule: Keep the old log until the new one is installed. The exception is a {@link
+ * #muted} replica, whose entries may be from an earlier view until it has installed its primary's
+ * log.
  *
  * <p>Invariants: last normal view ≤ view; last ≤ op; view, last normal view and commit never
- * decrease; nothing at or below {@link #everCommitted} is ever truncated.
+ * decrease; no entry at or below {@link #everCommitted} is ever truncated.
  */
 public final class VsrLog implements ReplicaLog {
   private final EntryLog entries;
@@ -50,16 +51,16 @@ public final class VsrLog implements ReplicaLog {
   private boolean superblockChanged;
 
   /**
-   * An empty log.
+   * Creates an empty log.
    *
-   * @param founders members until the log or another replica says otherwise
-   * @param windowBytesMax how much of its end to hold in memory
+   * @param founders the initial configuration, used until the log or another replica provides one
+   * @param windowBytesMax the maximum size of the log tail kept in memory
    */
   public VsrLog(Configuration founders, long windowBytesMax) {
     this.entries = new EntryLog(founders, windowBytesMax);
   }
 
-  /** Takes up what the disk holds, and mends what a crash between two writes left behind. */
+  /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
   public void restore(DurableState state) {
     byte[] hard = state.hardState();
     Superblock found = hard == null ? Superblock.NONE : Superblock.decode(hard);
@@ -75,8 +76,8 @@ public final class VsrLog implements ReplicaLog {
     } else if ((!state.headCertain() || state.committed() > last()) && !muted) {
       mute(true);
     }
-    // The loss may have undone a truncation. Then neither the commit marker nor the target belongs
-    // to the entries that are here. Rule: Trust no description of a log that lost its tail.
+    // The loss may have undone a truncation, in which case the commit marker and the target do not
+    // describe the stored entries. Rule: Trust no description of a log that lost its tail.
     if (muted) {
       entries.ignoreCommitMarker();
     } else {
@@ -86,8 +87,9 @@ public final class VsrLog implements ReplicaLog {
 
   private void restoreTarget(@Nullable LogShape aim) {
     if (aim != null && aim.op() > last() && aim.base() <= last()) {
-      // A snapshot of a later view may have been stored before that view's log was installed. What
-      // it contradicts was never committed, and never acknowledged here, where it never was.
+      // A snapshot from a later view may have been stored before that view's log was installed.
+      // Target ops that conflict with it were never committed, and this replica never stored or
+      // acknowledged them.
       boolean fits = aim.viewAt(last()) == viewAt(last());
       Check.that(
           fits || isSnapshot(last()),
@@ -98,12 +100,12 @@ public final class VsrLog implements ReplicaLog {
     }
   }
 
-  /** Current view. */
+  /** Returns the current view-number. */
   public long view() {
     return view;
   }
 
-  /** Latest view whose log this replica has installed (v' in VRR §4.2). */
+  /** Returns the latest view whose log this replica has installed (v' in VRR §4.2). */
   public long lastNormalView() {
     return lastNormalView;
   }
@@ -115,25 +117,24 @@ public final class VsrLog implements ReplicaLog {
     superblockChanged = true;
   }
 
-  /** Whether the replica must keep out of every quorum. */
+  /** Returns true if this replica is excluded from all quorums. */
   public boolean muted() {
     return muted;
   }
 
-  /** Sets whether the replica must keep out of every quorum. */
+  /** Sets whether this replica is excluded from all quorums. */
   public void mute(boolean nowMuted) {
     muted = nowMuted;
     superblockChanged = true;
   }
 
-  /** Whether view and last normal view, as they are now, are durable. */
+  /** Returns true if the current superblock, including view and last normal view, is durable. */
   public boolean superblockDurable() {
     return !superblockChanged && !incarnations.changed() && entries.hardStateDurable();
   }
 
   /**
-   * The members, as of the last change that is known to be committed: to this log, or to another
-   * replica that has told so.
+   * Returns the latest configuration known to be committed, from the local log or another replica.
    */
   public GroupView members() {
     GroupView here = configurations().at(Math.min(everCommitted(), last()));
@@ -142,15 +143,15 @@ public final class VsrLog implements ReplicaLog {
         view, elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here);
   }
 
-  /** Another replica knows a later change of the members, which is committed. */
+  /** Records a later committed configuration that another replica reported. */
   public void learnMembers(GroupView later) {
     told = later;
     superblockChanged = true;
   }
 
   /**
-   * Other voters, whose configuration is the last entry of this log and not known to be committed;
-   * null if there is no such. Nothing may follow it in the views of the present voters.
+   * Returns the pending change of voters at the end of the log, or null if there is none. It is not
+   * known to be committed, and no op may follow it in a view of the current voters.
    */
   public @Nullable Configuration nextVoters() {
     Configuration latest = configurations().current();
@@ -160,7 +161,7 @@ public final class VsrLog implements ReplicaLog {
         : null;
   }
 
-  /** Which members are known to have lost their disks. */
+  /** Returns the record of members known to have lost their disks. */
   public Incarnations incarnations() {
     return incarnations;
   }
@@ -175,58 +176,60 @@ public final class VsrLog implements ReplicaLog {
     return view;
   }
 
-  /** What the log of the last normal view holds behind {@link #last}; null if nothing. */
+  /** Returns the missing ops of the last normal view's log after {@link #last}, or null if none. */
   public @Nullable LogShape target() {
     return target;
   }
 
-  /** Last op of the log of the last normal view, whether it is here or not (op-number in VRR). */
+  /**
+   * Returns the last op of the last normal view's log, even if it is missing (op-number in VRR).
+   */
   public long op() {
     LogShape aim = target;
     return aim == null ? last() : aim.op();
   }
 
-  /** Last op that may be acknowledged once this step's changes are durable. */
+  /** Returns the last op that may be acknowledged once this step's changes are durable. */
   public long acknowledgeable() {
     return Math.min(last(), entries.soundThrough());
   }
 
-  /** Damaged ops, ascending. */
+  /** Returns the damaged ops in ascending order. */
   public List<Long> faultyOps() {
     return faulty().all().stream().map(FaultySlot::slot).toList();
   }
 
-  /** Last op that is known to be committed, in this run or an earlier one. */
+  /** Returns the highest op known to be committed, including before a restart. */
   public long everCommitted() {
     return entries.everCommitted();
   }
 
   /**
-   * Whether another log lacks ops that are known to be committed and are here.
+   * Returns true if another log lacks ops that this replica stores and knows to be committed.
    *
-   * @param agreed last op up to which both are the same
+   * @param agreed the op up to which the logs match
    */
   public boolean isForgottenBy(LogShape other, long agreed) {
     long known = Math.min(everCommitted(), last());
     return agreed < known && known >= other.base();
   }
 
-  /** Chain hash of the last op that is here. */
+  /** Returns the chain hash of the last stored op. */
   public ChainHash lastHash() {
     return entries.lastHash();
   }
 
-  /** View of origin of an op that {@link #has} confirms. */
+  /** Returns the view of origin of an op for which {@link #has} is true. */
   public long viewAt(long op) {
     return entries.epochAt(op);
   }
 
-  /** The entries that are here, described. */
+  /** Returns the shape of the stored entries. */
   public LogShape here() {
     return describe(last(), lastHash(), List.of());
   }
 
-  /** The log of the last normal view, described. */
+  /** Returns the shape of the last normal view's log, including missing ops. */
   public LogShape shape() {
     LogShape aim = target;
     return aim == null ? here() : describe(aim.op(), aim.hash(), aim.runs());
@@ -247,7 +250,7 @@ public final class VsrLog implements ReplicaLog {
     return new LogShape(base().slot(), base().epoch(), runs, op, hash);
   }
 
-  /** Appends the entry behind the last one; it must be the one that the target names, if any. */
+  /** Appends an entry to the end of the log. It must match the target, if there is one. */
   public void append(Entry entry) {
     LogShape aim = target;
     Check.that(entry.epoch() <= view, "entry of view %s in view %s", entry.epoch(), view);
@@ -255,10 +258,7 @@ public final class VsrLog implements ReplicaLog {
     target = aim == null ? null : aim.behind(entry);
   }
 
-  /**
-   * Whether {@link #install} could cut after this op now: the entry there, or what stands in its
-   * place, is at hand.
-   */
+  /** Returns true if {@link #install} can truncate after this op without reading it from disk. */
   public boolean atHand(long op) {
     return op == last() || window().get(op) != null || isSnapshot(op) || op == 0;
   }
@@ -269,12 +269,12 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /**
-   * Makes the log of the current view this replica's (VRR §4.2 steps 3 and 5): drops entries that
-   * conflict with it, and remembers what is missing; in one write with the last normal view.
+   * Installs the log of the current view (VRR §4.2 steps 3 and 5). One write truncates conflicting
+   * entries, records the missing ops and updates the last normal view.
    *
-   * @param log of the view
-   * @param agreed up to where the entries here are those of that log
-   * @param at the entry at {@code agreed}, in case it was not at hand and has been read back
+   * @param log the log of the view
+   * @param agreed the op up to which the stored entries match that log
+   * @param at the entry at {@code agreed} if it had to be read from disk, otherwise null
    */
   public void install(LogShape log, long agreed, @Nullable Entry at) {
     Check.that(!isForgottenBy(log, agreed), "op %s and later ones were committed", agreed + 1);
@@ -306,18 +306,18 @@ public final class VsrLog implements ReplicaLog {
     }
   }
 
-  /** Last op that the newest snapshot here covers. */
+  /** Returns the last op in the newest local snapshot, or 0 if there is none. */
   public long checkpoint() {
     SnapshotRef newest = snapshot();
     return newest == null ? 0 : newest.slot();
   }
 
   /**
-   * Lets the log begin behind a complete snapshot from elsewhere; keeps entries after it if the log
-   * has the snapshot's last entry, else forgets all.
+   * Makes a received snapshot the base of the log. Later entries are kept only if the log contains
+   * the snapshot's last entry.
    *
-   * @param log of the current view, which becomes this replica's in the same write; null if nothing
-   *     is known of it behind the snapshot
+   * @param log the log of the current view, which is installed in the same write; null if no ops
+   *     after the snapshot are known
    */
   public void beginBehind(SnapshotRef received, @Nullable LogShape log) {
     long slot = received.slot();
@@ -339,14 +339,12 @@ public final class VsrLog implements ReplicaLog {
     install(rest, Math.max(slot, rest.agreement(here().from(slot))), null);
   }
 
-  /** Whether this log has the snapshot's last entry, so that what is behind it continues it. */
+  /** Returns true if this log contains the snapshot's last entry, so later entries extend it. */
   public boolean continues(SnapshotRef received) {
     return entries.matches(received.slot(), received.epoch());
   }
 
-  /**
-   * Sends a message at once, unless the view in which it speaks is still on its way to the disk.
-   */
+  /** Sends a message as soon as the current view is durable. */
   public void send(Outgoing message, Effects out) {
     if (superblockDurable()) {
       out.send(message);
@@ -355,7 +353,7 @@ public final class VsrLog implements ReplicaLog {
     }
   }
 
-  /** Whether this step has changed anything durable so far. */
+  /** Returns true if this step has changed any persistent state so far. */
   public boolean changed() {
     return superblockChanged || incarnations.changed() || entries.changed();
   }
@@ -379,7 +377,7 @@ public final class VsrLog implements ReplicaLog {
     incarnations.written();
   }
 
-  /** Whether everything is durable as it is now. */
+  /** Returns true if all changes are durable. */
   public boolean settled() {
     return !changed() && entries.idle();
   }

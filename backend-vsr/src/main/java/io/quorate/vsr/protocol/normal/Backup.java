@@ -20,11 +20,11 @@ import io.quorate.vsr.protocol.statetransfer.Missing;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 
 /**
- * A backup's side of normal operation (VRR §4.1): takes ops in their order, acknowledges what is
- * durable, and learns what is committed. Its log is the beginning of the view's log.
+ * A backup's side of normal operation (VRR §4.1). It appends ops in order, acknowledges them once
+ * they are durable, and learns the commit-number. Its log is a prefix of the view's log.
  *
- * <p>Nothing is acknowledged before the last normal view is durable as the current one, nor by a
- * replica that is not sure of its log.
+ * <p>A backup acknowledges ops only after it has persisted the current view as its last normal
+ * view, and never while it is recovering.
  */
 public final class Backup {
   private final VsrLog log;
@@ -33,14 +33,14 @@ public final class Backup {
   private final RoundEchoes echoes = new RoundEchoes();
   private long commit;
 
-  /** Works on the given log. */
+  /** Creates a backup that appends to the given log. */
   public Backup(VsrLog log, Missing missing, SoftState state) {
     this.log = log;
     this.missing = missing;
     this.state = state;
   }
 
-  /** An op (VRR §4.1 step 4). */
+  /** Handles a Prepare (VRR §4.1 step 4). */
   public void onPrepare(NodeId from, Prepare prepare, Now now, Effects out) {
     boolean grown = missing.take(prepare.entry(), now);
     learnCommit(prepare.commit(), out);
@@ -49,7 +49,7 @@ public final class Backup {
     }
   }
 
-  /** Ops that were asked for. */
+  /** Appends fetched ops, and requests more if the log is still incomplete. */
   public void onPrepares(NodeId from, Prepares prepares, Now now, Effects out) {
     boolean grown = false;
     for (Entry entry : prepares.entries()) {
@@ -63,7 +63,7 @@ public final class Backup {
     }
   }
 
-  /** Once this step's changes are durable, says how far the log is. */
+  /** Sends PrepareOk once this step's changes are durable, unless this replica is recovering. */
   public void acknowledge(NodeId primary) {
     Check.that(
         log.lastNormalView() == log.view(),
@@ -77,12 +77,12 @@ public final class Backup {
     }
   }
 
-  /** A sign of life (VRR §4.1 step 6). */
+  /** Handles a heartbeat (VRR §4.1 step 6). */
   public void onCommit(NodeId from, Commit message, Now now, Effects out) {
     missing.reaches(message.op(), now);
     learnCommit(message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // How long this message was under way is not known, only that it left after our echo.
+      // The message's delay is unknown, but it was sent after our echo.
       long left = echoes.notBeforeNanos(log.view(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }
@@ -90,7 +90,7 @@ public final class Backup {
       return;
     }
     echoes.echo(log.view(), message.round(), now.monotonicNanos());
-    // What is durable already need not wait for the disk, so that a slow one costs no reads.
+    // Acknowledge ops that are already durable now, so that a slow disk does not delay reads.
     long op = Math.min(log.durable(), log.last());
     VsrMessage answer =
         new CommitOk(
@@ -105,7 +105,7 @@ public final class Backup {
     log.send(new Outgoing(from, answer), out);
   }
 
-  /** So much is committed; what of it is here may be applied. */
+  /** Records the primary's commit-number, and commits the stored ops up to it. */
   public void learnCommit(long known, Effects out) {
     commit = Math.max(commit, known);
     long reached = Math.min(commit, log.last());

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The recovery of a replica that has lost its disk (VRR §4.3), and the other side of it. It finds
- * out the latest view in which the replica can have promised anything; then {@link HeadRecovery}
- * gets the log of that view, or a later one.
+ * Both sides of the recovery protocol for a replica that has lost its disk (VRR §4.3). It
+ * determines the latest view in which the replica may have made a promise. {@link HeadRecovery}
+ * then fetches the log of that view or a later one.
  *
  * <p>Rule: Recover a lost disk from a quorum. Rule: Number each recovery.
  */
@@ -38,9 +38,9 @@ public final class Amnesia {
   private long number;
 
   /**
-   * Nothing is known yet.
+   * Creates the recovery state for one start of the replica.
    *
-   * @param nonce random, so that answers from before this start do not fit
+   * @param nonce a random value, so that replies from before this start are ignored
    */
   public Amnesia(VsrLog log, Group group, SoftState state, long nonce, long repeatNanos) {
     this.log = log;
@@ -51,12 +51,12 @@ public final class Amnesia {
     this.repeatNanos = repeatNanos;
   }
 
-  /** When {@link #tick} is due. */
+  /** Returns when {@link #tick} is due. */
   public long deadlineNanos() {
     return incarnations.diskLost() ? askAtNanos : Long.MAX_VALUE;
   }
 
-  /** Asks all others, until enough have answered. */
+  /** Periodically sends Recovery to the other voters until enough have replied. */
   public void tick(Now now, Effects out) {
     if (!incarnations.diskLost() || now.monotonicNanos() < askAtNanos) {
       return;
@@ -81,11 +81,10 @@ public final class Amnesia {
   }
 
   /**
-   * Another replica has lost its disk. Answers only if it is healthy itself: it has, or follows,
-   * the log of its view.
+   * Answers another replica's Recovery request, but only if this replica is in normal operation.
    *
    * @param asPrimary whether this replica is the primary, and the sender may recover in its view
-   * @return whether the sender is a new incarnation, whose promises are void
+   * @return true if the sender is a new incarnation, so its earlier promises are invalid
    */
   public boolean onRecovery(NodeId from, Recovery question, boolean asPrimary, Effects out) {
     boolean healthy =
@@ -99,7 +98,7 @@ public final class Amnesia {
     boolean later = asking.number() > incarnations.numberOf(from);
     incarnations.learn(asking);
     boolean granted = asking.equals(incarnations.of(from));
-    // That it is known must be durable: it is what makes earlier promises void.
+    // Persist the incarnation before replying, because it invalidates earlier promises.
     log.release(
         new Outgoing(
             from,
@@ -114,9 +113,9 @@ public final class Amnesia {
   }
 
   /**
-   * An answer.
+   * Handles a RecoveryResponse.
    *
-   * @return whether this replica knows by now in which view to go on
+   * @return true if this replica now knows which view to resume in
    */
   public boolean onResponse(NodeId from, RecoveryResponse answer, Effects out) {
     if (!incarnations.diskLost() || answer.nonce() != nonce) {
@@ -155,7 +154,9 @@ public final class Amnesia {
     return true;
   }
 
-  /** Who has lost its own disk since it answered may have forgotten that it did. */
+  /**
+   * Discards replies from replicas that have since lost their own disks, and with them the grant.
+   */
   private void dropOutdated(Effects out) {
     TreeMap<NodeId, List<Incarnation>> told = new TreeMap<>();
     answers.forEach((node, answer) -> told.put(node, answer.incarnations()));
@@ -165,7 +166,7 @@ public final class Amnesia {
     }
   }
 
-  /** A view-change quorum, and among it the primary of the latest view that it names. */
+  /** Returns true if a view-change quorum has replied, including the primary of the latest view. */
   private boolean suffices() {
     long latest = 0;
     for (RecoveryResponse each : answers.values()) {
@@ -178,7 +179,7 @@ public final class Amnesia {
         && primary.view() == latest;
   }
 
-  /** What it waits for, for people. */
+  /** Describes what recovery is waiting for, for status reports. */
   public String reason() {
     StringBuilder text = new StringBuilder("its disk was lost: it takes part in nothing until ");
     text.append(group.quorums().viewChange()).append(" of ");

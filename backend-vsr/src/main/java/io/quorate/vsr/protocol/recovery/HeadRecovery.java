@@ -12,11 +12,11 @@ import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.protocol.log.VsrLog;
 
 /**
- * Makes a replica trustworthy again whose disk may have lost ops that it had acknowledged: it asks
- * the primary where the log of its view ends, and counts again once it durably has all of that.
- * Whatever was committed with the help of its lost ops is among them, since the log of a view has
- * everything committed in earlier ones, and everything that its primary may yet commit on the
- * strength of an old acknowledgement was in that log when it answered.
+ * Recovers a replica whose disk may have lost acknowledged ops. The replica asks the primary for
+ * the log of its view, and counts in quorums again once that entire log is durable locally. This
+ * covers every op committed with a lost acknowledgement: the log of a view has all ops committed in
+ * earlier views, and any op that the primary may still commit with an old acknowledgement was in
+ * its log when it replied.
  *
  * <p>Rule: Take no part with an uncertain log.
  */
@@ -29,9 +29,9 @@ public final class HeadRecovery {
   private long goal;
 
   /**
-   * Nothing is known yet.
+   * Creates the recovery state for one start of the replica.
    *
-   * @param nonce random and not 0, so that answers from before this start do not fit
+   * @param nonce a random nonzero value, so that replies from before this start are ignored
    */
   public HeadRecovery(VsrLog log, long nonce, long repeatNanos) {
     Check.that(nonce != 0, "0 stands for no question");
@@ -41,8 +41,8 @@ public final class HeadRecovery {
   }
 
   /**
-   * The primary of an earlier view still speaks: lets it know of this one, which somebody must have
-   * entered who has since lost his voice. A replica in no quorum cannot ask for another view.
+   * Notifies the primary of an earlier view of the current view. The replicas that entered this
+   * view may now be recovering, and a recovering replica cannot start a view change itself.
    */
   public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
     if (log.muted() && now.monotonicNanos() >= askAtNanos) {
@@ -51,7 +51,7 @@ public final class HeadRecovery {
     }
   }
 
-  /** The primary of the current view spoke: asks it, unless it was asked just now. */
+  /** Requests StartView from the current primary, at most once per retry interval. */
   public void onPrimary(NodeId primary, Now now, Effects out) {
     boolean due = log.muted() && goalView != log.view() && now.monotonicNanos() >= askAtNanos;
     if (!due || log.incarnations().diskLost()) {
@@ -61,12 +61,12 @@ public final class HeadRecovery {
     log.send(new Outgoing(primary, new RequestStartView(log.view(), nonce)), out);
   }
 
-  /** Whether a StartView with this nonce answers the question of this replica. */
+  /** Returns true if a StartView with this nonce answers this replica's request. */
   public boolean isAnswer(long answered) {
     return answered == nonce && !log.incarnations().diskLost();
   }
 
-  /** The log of the view, which ends there, was installed. */
+  /** Records the last op of the installed log, which recovery must reach. */
   public void aimFor(long op) {
     if (goalView != log.view()) {
       goalView = log.view();
@@ -74,15 +74,15 @@ public final class HeadRecovery {
     }
   }
 
-  /** Whether the log of the view is being followed, though nothing may be said of it yet. */
+  /** Returns true if recovery has installed the current view's log and can fetch its ops. */
   public boolean follows() {
     return goalView == log.view();
   }
 
   /**
-   * Whether the replica has just become certain of its log.
+   * Completes recovery if possible, and returns true if this call completed it.
    *
-   * <p>Looks only at what is durable: what is in memory alone could be lost again.
+   * <p>Only durable ops count, because ops in memory could be lost again.
    */
   public boolean completes(Effects out) {
     if (!log.muted() || goalView != log.view() || log.durable() < goal || log.last() < goal) {

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The way back of a replica that may have lost what it had acknowledged (in place of VRR
+ * Internal: Recovery of a replica that has lost its disk or acknowledged ops (adapted from VRR
  * §4.3).
  *
  * <p>Starting point: {@link io.quorate.vsr.protocol.recovery.HeadRecovery}.

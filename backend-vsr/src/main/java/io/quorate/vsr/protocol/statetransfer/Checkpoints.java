@@ -11,9 +11,9 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
 /**
- * Cuts the log behind checkpoints (VRR §5.1): never further than this replica's own snapshot, nor
- * than what a replication quorum can restore from snapshots of its own. Rule: Cut only behind the
- * checkpoints of a quorum.
+ * Compacts the log up to a checkpoint (VRR §5.1). It drops only ops covered both by this replica's
+ * snapshot and by the snapshots of a replication quorum. Rule: Cut only behind the checkpoints of a
+ * quorum.
  */
 public final class Checkpoints {
   private final VsrLog log;
@@ -24,9 +24,9 @@ public final class Checkpoints {
   private boolean diskFull;
 
   /**
-   * Nothing is known of others.
+   * Creates an instance that knows no quorum checkpoint yet.
    *
-   * @param retainSlots of log kept behind the checkpoint of a quorum
+   * @param retainSlots the number of ops to keep before the quorum's checkpoint
    */
   public Checkpoints(VsrLog log, LoadIds loads, long retainSlots) {
     this.log = log;
@@ -35,21 +35,21 @@ public final class Checkpoints {
     this.retainSlots = retainSlots;
   }
 
-  /** Sets whether nothing is kept for backups that lag: the disk is full. */
+  /** Sets whether the disk is full, in which case no extra ops are kept for lagging backups. */
   public void diskFull(boolean full) {
     diskFull = full;
   }
 
-  /** Last op that a quorum can restore from its own snapshots, as far as is known here. */
+  /** Returns the last op that a quorum is known to have in its snapshots. */
   public long ofQuorum() {
     return ofQuorum;
   }
 
   /**
-   * Cuts the log as far as is wise.
+   * Compacts the log as far as checkpoints and retention allow.
    *
-   * @param quorum last op that a quorum can restore from snapshots
-   * @param pinned last op that may be cut for the sake of snapshots on their way
+   * @param quorum the last op that a quorum can restore from snapshots
+   * @param pinned the last op that snapshot transfers in progress allow to be dropped
    */
   public void compact(long quorum, long pinned, Effects out) {
     ofQuorum = Math.max(ofQuorum, quorum);
@@ -64,7 +64,7 @@ public final class Checkpoints {
     }
   }
 
-  /** Finishes a cut whose hash had to be read back; false if the load was not for that. */
+  /** Finishes a compaction that needed a hash from disk. Returns false for an unrelated load. */
   public boolean onLoaded(long id, List<Entry> entries) {
     return compactor.onLoaded(id, entries);
   }

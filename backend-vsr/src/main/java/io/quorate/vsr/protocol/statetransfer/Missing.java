@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ops of the view's log that are not here: takes those that come, in order, keeps those that
- * come too early for a while, and asks for what does not come by itself (VRR §5.2).
+ * Fills in the ops of the view's log that this replica lacks (VRR §5.2). It appends ops in order,
+ * buffers those that arrive early, and requests those that do not arrive.
  *
- * <p>Invariant: what is kept is behind the last op and, together, within its bound.
+ * <p>Invariant: buffered ops come after the last stored op and total at most {@code aheadBytesMax}.
  */
 public final class Missing {
   private static final int PATIENCE_HEARTBEATS_MAX = 40;
@@ -29,10 +29,10 @@ public final class Missing {
   private final long shortNanos;
   private final long repeatNanos;
 
-  /** How long an answer may take: learned, since the line may be slow and the answer large. */
+  /** The request timeout. It adapts, because the link may be slow and the reply large. */
   private long patienceNanos;
 
-  /** When what comes next was asked for first; {@link Long#MIN_VALUE} if it was not. */
+  /** When the next op was first requested, or {@link Long#MIN_VALUE} if it has not been. */
   private long askedNanos = Long.MIN_VALUE;
 
   private final TreeMap<Long, Entry> ahead = new TreeMap<>();
@@ -41,10 +41,10 @@ public final class Missing {
   private long askAtNanos = Long.MAX_VALUE;
 
   /**
-   * Nothing is missing.
+   * Creates an instance with no missing ops.
    *
-   * @param heartbeatNanos a question is repeated after so long, later if answers take longer; a gap
-   *     is left to close by itself for a tenth of it
+   * @param heartbeatNanos the minimum request timeout. The first request for a gap is delayed by a
+   *     tenth of this, in case the ops are still in flight
    */
   public Missing(VsrLog log, long aheadBytesMax, long heartbeatNanos) {
     this.log = log;
@@ -54,7 +54,7 @@ public final class Missing {
     this.patienceNanos = heartbeatNanos;
   }
 
-  /** Another view begins: what was known of the last one's log no longer matters. */
+  /** Discards all state from the previous view. */
   public void reset() {
     ahead.clear();
     aheadBytes = 0;
@@ -63,7 +63,10 @@ public final class Missing {
     askedNanos = Long.MIN_VALUE;
   }
 
-  /** The log of the view reaches at least so far, which may be on its way. */
+  /**
+   * Records that the view's log extends at least to {@code op}, and schedules a request if it is
+   * missing.
+   */
   public void reaches(long op, Now now) {
     wanted = Math.max(wanted, op);
     if (log.last() < wanted && askAtNanos == Long.MAX_VALUE) {
@@ -71,7 +74,7 @@ public final class Missing {
     }
   }
 
-  /** What was asked for has arrived. */
+  /** Adapts the request timeout when a reply arrives. */
   public void answered(Now now) {
     if (askedNanos != Long.MIN_VALUE) {
       patienceNanos = bounded(2 * (now.monotonicNanos() - askedNanos));
@@ -83,14 +86,14 @@ public final class Missing {
     return Math.clamp(patience, repeatNanos, PATIENCE_HEARTBEATS_MAX * repeatNanos);
   }
 
-  /** Asks at the next occasion. */
+  /** Makes a request due now, if any ops are missing. */
   public void askSoon(Now now) {
     if (log.last() < wanted()) {
       askAtNanos = now.monotonicNanos();
     }
   }
 
-  /** Asks at the next occasion, unless a question is open or about to be asked. */
+  /** Makes a request due now, unless one is already in flight or scheduled. */
   public void askIfIdle(Now now) {
     if (askAtNanos == Long.MAX_VALUE) {
       askSoon(now);
@@ -102,12 +105,12 @@ public final class Missing {
     return aim == null ? wanted : Math.max(wanted, aim.op());
   }
 
-  /** When {@link #ask} is due; {@link Long#MAX_VALUE} while nothing is missing. */
+  /** Returns when {@link #ask} is due, or {@link Long#MAX_VALUE} if no ops are missing. */
   public long deadlineNanos() {
     return askAtNanos;
   }
 
-  /** Asks for what comes next, if it is time. */
+  /** Requests the next missing ops from {@code holder} if a request is due. */
   public void ask(@Nullable NodeId holder, Now now, Effects out) {
     if (log.last() >= wanted()) {
       askAtNanos = Long.MAX_VALUE;
@@ -130,7 +133,7 @@ public final class Missing {
   }
 
   /**
-   * An op of the view's log, from its primary.
+   * Appends or buffers an op from the primary.
    *
    * @return whether the log has grown
    */
@@ -178,7 +181,7 @@ public final class Missing {
   }
 
   /**
-   * Ops of a log that is being completed, from whoever has them: takes those that it names.
+   * Appends the ops that match the target log during a view change. They may come from any replica.
    *
    * @return whether the log has grown
    */

@@ -17,9 +17,9 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
 /**
- * Puts back ops that are damaged on this disk: asks the other members in turn, whatever anybody's
- * role, and takes exactly the entry whose hash is known. What a snapshot of this replica covers is
- * cut off instead. Nothing is ever denied or truncated here because it is damaged.
+ * Repairs ops that are damaged on the local disk. It asks the other members in turn, regardless of
+ * role, and accepts only an entry with the expected hash. Ops covered by a local snapshot are
+ * compacted instead. Damage never causes an op to be nacked or truncated.
  */
 public final class OpRepair {
   private static final int AT_ONCE = 64;
@@ -31,25 +31,27 @@ public final class OpRepair {
   private int asked;
   private int inVain;
 
-  /** Nothing is damaged. */
+  /** Creates an instance with no repair in progress. */
   public OpRepair(VsrLog log, Group group, long repeatNanos) {
     this.log = log;
     this.group = group;
     this.repeatNanos = repeatNanos;
   }
 
-  /** When {@link #tick} is due; {@link Long#MAX_VALUE} while nothing is damaged. */
+  /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no ops are damaged. */
   public long deadlineNanos() {
     return askAtNanos;
   }
 
-  /** Nobody can mend the log of a group of one; whether that is so. */
+  /**
+   * Halts the replica and returns true if ops are damaged and there is no peer to repair them from.
+   */
   public boolean haltsAlone(List<FaultySlot> slots, Effects out) {
     boolean alone = group.votes(group.self()) && group.others().isEmpty();
     return Defects.haltsAlone(slots, alone, out);
   }
 
-  /** Damage was found. */
+  /** Marks the slots as damaged and schedules their repair. */
   public void wake(List<FaultySlot> slots, Now now, Effects out) {
     for (FaultySlot slot : slots) {
       log.markFaulty(slot);
@@ -62,7 +64,7 @@ public final class OpRepair {
     }
   }
 
-  /** Asks for what is damaged. */
+  /** Requests damaged ops from the next peer if a request is due. */
   public void tick(Now now, Effects out) {
     if (now.monotonicNanos() < askAtNanos) {
       return;
@@ -89,17 +91,17 @@ public final class OpRepair {
   }
 
   /**
-   * Whether all others were asked several times for what this replica, or a backup that it feeds,
-   * still needs, in vain: then only a snapshot can help, which comes from another primary.
+   * Returns true if repeated requests to all peers have failed to repair an op that this replica or
+   * one of its backups still needs. Only a snapshot from another primary can help then.
    *
-   * @param applied up to here nobody needs anything
+   * @param applied the op up to which the log is no longer needed
    */
   public boolean stuck(long applied) {
     return inVain > 4 * group.others().size()
         && log.faulty().firstFrom(applied + 1) != Long.MAX_VALUE;
   }
 
-  /** Its own snapshot stands for what is damaged before it. */
+  /** Compacts the log if the local snapshot covers a damaged op. */
   private void dropCovered() {
     SnapshotRef snapshot = log.snapshot();
     if (snapshot != null
@@ -111,9 +113,9 @@ public final class OpRepair {
   }
 
   /**
-   * Takes from what arrived that which is damaged here.
+   * Replaces damaged ops with matching received entries.
    *
-   * @return whether there was any
+   * @return true if any op was repaired
    */
   public boolean take(List<Entry> entries, Now now) {
     if (log.faulty().isEmpty()) {

@@ -15,12 +15,12 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.log.VsrLog;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot that arrives from the primary, chunk by chunk (VRR §5.2). */
+/** Receives a snapshot from the primary in chunks (VRR §5.2). */
 public final class SnapshotIntake {
   private final VsrLog log;
   private final SnapshotReceiver receiver;
 
-  /** Nothing is being received. */
+  /** Creates an instance with no transfer in progress. */
   public SnapshotIntake(VsrLog log) {
     this.log = log;
     this.receiver =
@@ -30,14 +30,16 @@ public final class SnapshotIntake {
                 log.send(new Outgoing(primary, new StateAck(log.view(), id, next)), out));
   }
 
-  /** Whether it holds what is not known here, or stands for what is damaged and not yet applied. */
+  /**
+   * Returns true if the snapshot extends past the commit-number or covers a damaged, unapplied op.
+   */
   private boolean isNews(SnapshotRef snapshot, long applied) {
     return snapshot.slot() > log.commit()
         || (snapshot.slot() > log.base().slot()
             && log.faulty().firstFrom(applied + 1) <= snapshot.slot());
   }
 
-  /** Takes part of a snapshot; false if nothing in it is news. */
+  /** Stores a snapshot chunk. Returns false if the snapshot is not needed. */
   public boolean onChunk(NodeId from, StateChunk chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();
     if (!isNews(snapshot, applied)) {
@@ -48,16 +50,16 @@ public final class SnapshotIntake {
     return true;
   }
 
-  /** A chunk was written; returns the snapshot, if this was its last one. */
+  /** Handles a written chunk. Returns the snapshot if it is now complete, otherwise null. */
   public @Nullable SnapshotRef onWritten(
       Event.SnapshotReceived received, @Nullable NodeId primary, Effects out) {
     return receiver.onWritten(received, primary, out);
   }
 
   /**
-   * Whether a complete snapshot is to take the place of the beginning of the log.
+   * Returns true if a complete snapshot should replace a prefix of the log.
    *
-   * @param known log of the view, as far as it is known here
+   * @param known the log of the view, as far as this replica knows it
    */
   public boolean isNeeded(SnapshotRef snapshot, LogShape known, long applied) {
     return snapshot.slot() > applied

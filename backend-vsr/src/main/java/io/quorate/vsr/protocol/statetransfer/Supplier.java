@@ -13,7 +13,7 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Gives ops to replicas that ask for them, from memory or from the disk. */
+/** Serves other replicas' requests for ops, from memory or from disk. */
 public final class Supplier {
   private final VsrLog log;
   private final LoadIds loads;
@@ -21,9 +21,9 @@ public final class Supplier {
   private final TreeMap<NodeId, Long> loading = new TreeMap<>();
 
   /**
-   * Nobody has asked.
+   * Creates a supplier that reads from the given log.
    *
-   * @param bytesMax ops in one answer
+   * @param bytesMax the maximum size of the ops in one reply
    */
   public Supplier(VsrLog log, LoadIds loads, int bytesMax) {
     this.log = log;
@@ -31,20 +31,21 @@ public final class Supplier {
     this.bytesMax = bytesMax;
   }
 
-  /** What is still being read back may belong to a log that is given up. */
+  /** Abandons pending disk reads, which may belong to a log that is being replaced. */
   public void reset() {
     loading.clear();
   }
 
-  /** Whether the ops from there on are in this log, or would be, if there were any. */
+  /** Returns true if {@code fromOp} has not been compacted. It may lie past the end of the log. */
   public boolean has(long fromOp) {
     return fromOp > log.base().slot();
   }
 
   /**
-   * Sends what is here from {@code fromOp} to {@code throughOp}, as much as one answer holds.
+   * Sends the stored ops from {@code fromOp} to {@code throughOp}, up to the size limit of one
+   * reply.
    *
-   * @return the last op that was sent; 0 if none was, or not yet
+   * @return the last op sent, or 0 if there are none or they must first be read from disk
    */
   public long give(NodeId to, long fromOp, long throughOp, Effects out) {
     if (!has(fromOp) || fromOp > log.last()) {
@@ -68,14 +69,14 @@ public final class Supplier {
 
   private void load(NodeId to, long fromOp, long throughOp, Effects out) {
     if (throughOp < fromOp || loading.containsKey(to)) {
-      return; // asked again before the disk has answered
+      return; // nothing to read, or a read for this peer is in progress
     }
     long id = loads.next();
     loading.put(to, id);
     out.load(id, fromOp, throughOp, bytesMax);
   }
 
-  /** Sends what was read back; false if the load was not for this. */
+  /** Sends ops read from disk. Returns false for an unrelated load. */
   public boolean onLoaded(long id, List<Entry> entries, Effects out) {
     for (NodeId to : loading.keySet()) {
       if (loading.get(to) == id) {

@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Ops and snapshots for replicas that lag (VRR §5.2), and the log cut behind checkpoints
+ * Internal: State transfer to lagging replicas (VRR §5.2), and log compaction at checkpoints
  * (§5.1).
  *
- * <p>Starting points: {@link io.quorate.vsr.protocol.statetransfer.Missing} where ops are lacking,
- * {@link io.quorate.vsr.protocol.statetransfer.Supplier} where they are.
+ * <p>Starting points: {@link io.quorate.vsr.protocol.statetransfer.Missing} requests ops, and
+ * {@link io.quorate.vsr.protocol.statetransfer.Supplier} serves them.
  */
 @NullMarked
 package io.quorate.vsr.protocol.statetransfer;

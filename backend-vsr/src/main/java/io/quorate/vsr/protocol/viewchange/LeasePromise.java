@@ -11,37 +11,36 @@ import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.StartView;
 
 /**
- * Promises the primary that was just heard: for half of the view change timeout, this replica helps
- * no other view to begin. While a quorum promises that, the primary may answer reads without asking
- * anybody. Without {@code lease-reads}, nothing is promised.
+ * A backup's side of the primary's lease. After each message from the primary, the backup promises
+ * not to help start another view for half the view-change timeout. While a quorum is bound by this
+ * promise, the primary can serve reads locally. It has no effect without {@code lease-reads}.
  */
 final class LeasePromise {
   private final long lengthNanos;
   private long untilNanos;
 
-  /** The latest view of others that waits for the end of the promise; 0: none does. */
+  /** The latest view postponed until the promise expires, or 0 for none. */
   private long laterView;
 
   LeasePromise(VsrConfig config) {
     this.lengthNanos = config.safeguards().leaseReads() ? config.patienceMinNanos() : 0;
   }
 
-  /** Promises anew. */
   void renew(Now now) {
     untilNanos = now.monotonicNanos() + lengthNanos;
   }
 
-  /** The view for which it was made is over. */
+  /** Ends the promise because its view is over. */
   void end(Now now) {
     untilNanos = now.monotonicNanos();
     laterView = 0;
   }
 
   /**
-   * Whether a later view, of which a message tells, has to wait for the end of the promise: whoever
-   * enters a view helps it to begin. It need not wait if the primary has itself gone on, or if the
-   * later view has begun: then a quorum has waited. Rule: Outwait a lease before entering a later
-   * view.
+   * Returns true if the message's later view must be postponed until the promise expires, because
+   * entering a view helps to start it. There is no need to wait if the primary itself has moved on,
+   * or if the later view has already started, which means that a quorum has waited. Rule: Outwait a
+   * lease before entering a later view.
    */
   boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
     if (now.monotonicNanos() >= untilNanos
@@ -55,17 +54,17 @@ final class LeasePromise {
     return true;
   }
 
-  /** Whether a later view waits for its end; the caller makes no new promise then. */
+  /** Returns true if a later view is postponed. The caller must not renew the promise then. */
   boolean hasViewWaiting() {
     return laterView != 0;
   }
 
-  /** The later view that need not wait any longer; 0 if there is none. */
+  /** Returns the postponed view once the promise has expired, otherwise 0. */
   long viewToEnter(Now now) {
     return now.monotonicNanos() >= untilNanos ? laterView : 0;
   }
 
-  /** When {@link #viewToEnter} will have an answer. */
+  /** Returns the time from which {@link #viewToEnter} returns a view. */
   long deadlineNanos() {
     return laterView == 0 ? Long.MAX_VALUE : untilNanos;
   }

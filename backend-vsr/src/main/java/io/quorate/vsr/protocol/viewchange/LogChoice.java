@@ -10,33 +10,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log of a new view, chosen from what a view-change quorum says of theirs (VRR §4.2 step 3).
- * Rule: Choose the log by view before length. Rule: Cut off only what enough deny.
+ * Selects the log of a new view from a quorum of DoViewChange messages (VRR §4.2 step 3). Rule:
+ * Choose the log by view before length. Rule: Cut off only what enough deny.
  */
 public final class LogChoice {
   private LogChoice() {}
 
-  /** What can be said so far. */
+  /** The result of the selection, given the messages received so far. */
   public sealed interface Verdict {}
 
   /**
-   * The log of the view.
+   * The selected log.
    *
-   * @param log every op of it that may have been committed is held by a sender
-   * @param commit last op that any sender knows to be committed
+   * @param log the log of the view; some sender holds each op that may have been committed
+   * @param commit the highest commit-number among the senders
    */
   public record Chosen(LogShape log, long commit) implements Verdict {}
 
   /**
-   * Nobody can give this op, and too few deny that it was committed: rather no view than one that
-   * may have lost it.
+   * No sender has an intact copy of this op, and too few nack it to prove that it was never
+   * committed. The view change waits rather than risk losing it.
    */
   public record Undecided(long op) implements Verdict {}
 
   /**
-   * Chooses.
+   * Selects the log of the new view.
    *
-   * @param changes all for one view, one for each replica, at least a view-change quorum
+   * @param changes messages for the same view from at least a view-change quorum, one per replica
    */
   public static Verdict choose(List<DoViewChange> changes, Quorums quorums) {
     Check.that(
@@ -50,8 +50,8 @@ public final class LogChoice {
     for (DoViewChange change : changes) {
       commit = Math.max(commit, change.commit());
     }
-    // Whatever was committed was acknowledged by a quorum in some view; of each view-change quorum
-    // one member was among them, and its log is in every log of a later view.
+    // A replication quorum acknowledged each committed op. It intersects every view-change quorum,
+    // so the op is in the log of every later view.
     Check.that(log.op() >= commit, "the chosen log ends at %s, committed is %s", log.op(), commit);
     for (long op = firstInDoubt(changes, log, commit); op <= log.op(); op++) {
       long view = log.viewAt(op);
@@ -67,13 +67,16 @@ public final class LogChoice {
       if (denials < quorums.nack()) {
         return new Undecided(op);
       }
-      // So many never acknowledged it that no quorum did; what follows it was not committed either.
+      // The nacks prove that this op was never committed, and so no later op was either.
       return new Chosen(log.cutAfter(op - 1), commit);
     }
     return new Chosen(log, commit);
   }
 
-  /** Never by length before view: a longer log of an earlier view may lack what was committed. */
+  /**
+   * Keeps the logs with the highest last normal view. An older one may lack committed ops even if
+   * it is longer.
+   */
   private static List<DoViewChange> ofLatestNormalView(List<DoViewChange> changes) {
     long latest = 0;
     for (DoViewChange change : changes) {
@@ -107,7 +110,7 @@ public final class LogChoice {
     return longest;
   }
 
-  /** Everything before is committed, or held by one sender without a gap. */
+  /** Returns the first op that is neither known to be committed nor in a sender's intact prefix. */
   private static long firstInDoubt(List<DoViewChange> changes, LogShape log, long commit) {
     long sure = Math.max(commit, log.base());
     for (DoViewChange change : changes) {

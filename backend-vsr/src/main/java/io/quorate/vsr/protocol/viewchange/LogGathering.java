@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the primary of a new view gets its log (VRR §4.2 step 3): it gathers the logs of a quorum,
- * chooses one of them, and completes its own from others. Of one view at a time.
+ * The new primary's side of a view change (VRR §4.2 step 3), for one view at a time. It collects
+ * DoViewChange messages from a quorum, selects a log, and tracks which replicas can supply the
+ * missing ops.
  */
 final class LogGathering {
   private final VsrLog log;
@@ -37,7 +38,7 @@ final class LogGathering {
     this.installer = installer;
   }
 
-  /** Another view was entered. */
+  /** Discards all state from the previous view. */
   void reset() {
     logs.clear();
     gaveUp = false;
@@ -45,22 +46,21 @@ final class LogGathering {
     commit = 0;
   }
 
-  /** The view has begun: who else has its log no longer matters. */
+  /** Releases the collected logs once the view has started. */
   void end() {
     logs.clear();
   }
 
-  /** This replica will not lead the view, or not any longer. */
+  /** Gives up the role of primary in this view. */
   void giveUp() {
     gaveUp = true;
   }
 
-  /** Whether this replica has given up to lead the view. */
   boolean gaveUp() {
     return gaveUp;
   }
 
-  /** What this replica says of its own log. */
+  /** Builds this replica's DoViewChange message. */
   DoViewChange ownLog() {
     return new DoViewChange(
         log.view(),
@@ -72,7 +72,7 @@ final class LogGathering {
         log.incarnations().all());
   }
 
-  /** Takes the log of another replica; false if none is wanted. */
+  /** Records another replica's log. Returns false if the message is ignored. */
   boolean add(NodeId from, DoViewChange change, Effects out) {
     boolean gathering =
         group.leads(log.view())
@@ -88,7 +88,7 @@ final class LogGathering {
     return true;
   }
 
-  /** Its own log counts like any other: once everything that is said of it is durable. */
+  /** Adds this replica's own log once it is durable. Returns true if this call added it. */
   boolean addOwn() {
     boolean due =
         state.status() == Status.VIEW_CHANGE
@@ -102,7 +102,7 @@ final class LogGathering {
     return due;
   }
 
-  /** What members said of their logs before they lost their disks holds no longer (VRR §4.3). */
+  /** Discards logs that members reported before they lost their disks (VRR §4.3). */
   private void dropOutdated(Effects out) {
     TreeMap<NodeId, List<Incarnation>> told = new TreeMap<>();
     logs.forEach((node, change) -> told.put(node, change.incarnations()));
@@ -113,9 +113,10 @@ final class LogGathering {
   }
 
   /**
-   * Chooses the log of the view once a quorum has given theirs.
+   * Selects the log of the view once a quorum has reported.
    *
-   * @return false if this replica has to give up, because nobody can complete its log
+   * @return false if this replica must give up the view because it lacks ops that have been
+   *     compacted
    */
   boolean choose(Effects out) {
     dropOutdated(out);
@@ -141,7 +142,7 @@ final class LogGathering {
     };
   }
 
-  /** Rule: Complete the log before the view begins. */
+  /** Installs the selected log. Rule: Complete the log before the view begins. */
   private boolean take(LogChoice.Chosen choice, Effects out) {
     switch (installer.install(choice.log(), group.self(), out)) {
       case INSTALLED -> {
@@ -150,7 +151,7 @@ final class LogGathering {
       }
       case NOT_YET -> {}
       case OUT_OF_REACH -> {
-        // Nobody keeps the ops that it lacks; a snapshot is for a backup to receive.
+        // The missing ops have been compacted, and only a backup can receive a snapshot.
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 forfeit",
@@ -162,12 +163,12 @@ final class LogGathering {
     return true;
   }
 
-  /** Whether the log of the view was chosen here and is being completed. */
+  /** Returns true if this replica has selected the log but has not yet started the view. */
   boolean completing() {
     return chosen && state.status() == Status.VIEW_CHANGE;
   }
 
-  /** Whether this replica has, durably, the whole log of the view that it is to lead. */
+  /** Returns true if the entire selected log is durable locally, so the view can start. */
   boolean mayLead() {
     return completing()
         && !gaveUp
@@ -177,12 +178,14 @@ final class LogGathering {
         && log.faulty().firstFrom(commit + 1) == Long.MAX_VALUE;
   }
 
-  /** Last op known to be committed by those who gave their logs. */
+  /** Returns the highest commit-number in the DoViewChange messages. */
   long commit() {
     return commit;
   }
 
-  /** Who can give an op of the log being completed; another one than {@code before}, if any. */
+  /**
+   * Returns a replica that holds the op, preferably not {@code before}, or null if there is none.
+   */
   @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
     LogShape aim = log.target();
     if (aim == null || !aim.has(op)) {

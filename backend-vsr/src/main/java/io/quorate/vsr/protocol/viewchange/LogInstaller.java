@@ -14,18 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the log of a view in place of this replica's own, from the op on where they part; at a
- * backup and at the new primary alike.
+ * Replaces the local log with the log of a view, starting where they diverge. Both the new primary
+ * and the backups use it.
  */
 final class LogInstaller {
-  /** What came of it. */
   enum Outcome {
     INSTALLED,
 
-    /** An entry has to be read back first, or this replica halts. */
+    /** An entry must first be read from disk, or this replica is halting. */
     NOT_YET,
 
-    /** The log of the view begins behind what is committed here: a snapshot has to come first. */
+    /** The log of the view starts after the local commit-number, so a snapshot is needed first. */
     OUT_OF_REACH
   }
 
@@ -39,7 +38,7 @@ final class LogInstaller {
     this.loads = loads;
   }
 
-  /** Nothing that was read back for an earlier view matters. */
+  /** Discards disk reads from an earlier view. */
   void reset() {
     loadId = 0;
     readBack = null;
@@ -62,7 +61,7 @@ final class LogInstaller {
     return Outcome.INSTALLED;
   }
 
-  /** The others have forgotten what is committed: what is left of it here must stay. */
+  /** Halts if the selected log lacks committed ops, to preserve the local copy of them. */
   private boolean haltsForgotten(LogShape chosen, long agreed, NodeId primary, Effects out) {
     if (!log.isForgottenBy(chosen, agreed)) {
       return false;
@@ -103,7 +102,7 @@ final class LogInstaller {
     return false;
   }
 
-  /** Takes an entry that was read back; false if the load was not for this. */
+  /** Receives an entry read from disk. Returns false for an unrelated load. */
   boolean onLoaded(long id, List<Entry> entries) {
     if (id != loadId) {
       return false;

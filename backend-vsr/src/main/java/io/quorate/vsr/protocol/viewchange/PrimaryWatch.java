@@ -9,11 +9,11 @@ import io.quorate.vsr.VsrConfig;
 import java.util.random.RandomGenerator;
 
 /**
- * For how long this replica waits for a primary before it asks for another view: for a time drawn
- * anew each time, and twice as long after each view that failed.
+ * The view-change timer, which detects a failed primary. The timeout is randomized on each reset
+ * and doubles after each failed view.
  */
 final class PrimaryWatch {
-  /** Failed views after which the wait no longer grows. */
+  /** Maximum number of times the timeout doubles. */
   private static final int BACK_OFF_MAX = 4;
 
   private final VsrConfig config;
@@ -32,7 +32,7 @@ final class PrimaryWatch {
     this.random = random;
   }
 
-  /** After a restart. Whoever may have promised a lease just before has heard its primary then. */
+  /** Starts the timer. With leases, it assumes contact with the primary just before the restart. */
   void start(Now now) {
     quietSinceNanos =
         config.safeguards().leaseReads()
@@ -41,23 +41,24 @@ final class PrimaryWatch {
     restart(now);
   }
 
-  /** Waits for as long again. */
+  /** Resets the timer to a new random timeout. */
   void restart(Now now) {
     long min = patience.minNanos(now) << Math.min(failures, BACK_OFF_MAX);
     deadlineNanos = now.monotonicNanos() + random.nextLong(min, 2 * min);
   }
 
-  /** When the wait ends. */
   long deadlineNanos() {
     return deadlineNanos;
   }
 
-  /** Whether the primary has been silent for so long that others may be right to miss it. */
+  /**
+   * Returns true if the primary has been silent long enough to join another replica's view change.
+   */
   boolean isQuiet(Now now) {
     return now.monotonicNanos() - quietSinceNanos >= patience.minNanos(now);
   }
 
-  /** Waits a little more if the primary may have spoken while this replica could not run. */
+  /** Extends the deadline if a heartbeat may have arrived while this process was paused. */
   void allowForOversleeping(Now now) {
     long nowNanos = now.monotonicNanos();
     if (nowNanos >= deadlineNanos
@@ -67,19 +68,19 @@ final class PrimaryWatch {
     }
   }
 
-  /** A later view was entered: the last one has failed. */
+  /** Counts the previous view as failed and resets the timer. */
   void onView(Now now) {
     failures++;
     quietSinceNanos = now.monotonicNanos();
     restart(now);
   }
 
-  /** This view has a primary. */
+  /** Resets the backoff because the view has a working primary. */
   void succeed() {
     failures = 0;
   }
 
-  /** This replica follows the primary of its view. */
+  /** Resets the backoff and the timer when this replica becomes a backup. */
   void follow(Now now) {
     failures = 0;
     followsSinceNanos = now.monotonicNanos();
@@ -87,9 +88,9 @@ final class PrimaryWatch {
   }
 
   /**
-   * The primary spoke.
+   * Records a message from the primary and resets the timer.
    *
-   * @param pauseNanos how much later than usual it will speak again
+   * @param pauseNanos the extra delay before the primary's next heartbeat
    */
   void hear(long view, long pauseNanos, Now now) {
     long pause = Math.min(pauseNanos, Quiescence.LONGEST.toNanos());
@@ -104,11 +105,13 @@ final class PrimaryWatch {
   }
 
   /**
-   * The connection to the primary that is followed broke. If its process has died, nobody needs to
-   * wait for its silence: whoever lost its connection asks for the next view at once, and agrees
-   * with others who do. A living primary is heard again before long. Counts only for a primary that
-   * was followed for a while, so that connections which break again and again leave the group a
-   * primary in between; and not where leases rest on the wait.
+   * Speeds up failover when the primary's process dies. A backup that loses its connection to the
+   * primary starts or joins a view change immediately. If the primary is alive, its heartbeats soon
+   * resume.
+   *
+   * <p>This applies only after following the primary for a full view-change timeout, so that
+   * flapping connections do not keep the group without a primary. It is disabled with lease reads,
+   * which depend on the timeout.
    */
   void onDisconnected(Now now) {
     long nowNanos = now.monotonicNanos();

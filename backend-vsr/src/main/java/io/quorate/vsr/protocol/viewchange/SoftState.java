@@ -12,7 +12,7 @@ public final class SoftState extends VolatileState {
 
   private Status status = Status.VIEW_CHANGE;
 
-  /** In no view yet. */
+  /** Creates the state of a replica that has not joined a view yet. */
   public SoftState(NodeId self) {
     super(self);
   }
@@ -22,7 +22,7 @@ public final class SoftState extends VolatileState {
     return status;
   }
 
-  /** Returns the primary of the current view, or null until it was heard. */
+  /** Returns the primary of the current view, or null until a message from it has arrived. */
   public @Nullable NodeId primary() {
     return leader();
   }

@@ -5,31 +5,31 @@ package io.quorate.vsr.protocol.viewchange;
 import io.quorate.api.Role;
 
 /**
- * What a replica is doing in its view (VRR §4: status).
+ * The status of a replica in its current view (VRR §4).
  *
  * <pre>
  * from             to               when
- * BACKUP           VIEW_CHANGE      a quorum wants a later view, or one is heard of
- * PRIMARY          VIEW_CHANGE      the same, or it hears no quorum, or its disk fails it
+ * BACKUP           VIEW_CHANGE      a quorum votes for a later view, or a message carries one
+ * PRIMARY          VIEW_CHANGE      the same, or it loses its quorum, or its disk fails
  * VIEW_CHANGE      PRIMARY          it is the primary of the view, and has its log
  * VIEW_CHANGE      BACKUP           it has the log of the view from its primary
- * RECOVERING       RECOVERING_HEAD  a quorum has told it where the group is
+ * RECOVERING       RECOVERING_HEAD  a quorum has reported the current view
  * RECOVERING_HEAD  BACKUP           it has the primary's log again
  * </pre>
  *
- * <p>A restart begins as BACKUP if that was so before, else with VIEW_CHANGE; if the disk may have
- * lost something, with RECOVERING_HEAD, and if it is lost, with RECOVERING.
+ * <p>A replica restarts in RECOVERING if it has lost its disk, and in RECOVERING_HEAD if it may
+ * have lost ops. Otherwise a backup restarts in BACKUP, and any other replica in VIEW_CHANGE.
  */
 public enum Status {
   /** Primary of its view. */
   PRIMARY("primary", Role.LEADER),
-  /** Has the log of its view, or the beginning of it, and follows the primary. */
+  /** Follows the primary, with a prefix of the view's log. */
   BACKUP("backup", Role.FOLLOWER),
-  /** Does not have the log of its view, or was its primary and is no longer. */
+  /** Lacks the log of its view, or has stepped down as its primary. */
   VIEW_CHANGE("view-change", Role.CANDIDATE),
-  /** May have lost what it had acknowledged: keeps out of every quorum. */
+  /** May have lost acknowledged ops, and is excluded from all quorums. */
   RECOVERING_HEAD("recovering-head", Role.RECOVERING),
-  /** Has lost its disk, and does not know yet what it may have promised (VRR §4.3). */
+  /** Has lost its disk, and has not yet learned which view to resume in (VRR §4.3). */
   RECOVERING("recovering", Role.RECOVERING);
 
   private final String word;
@@ -40,12 +40,12 @@ public enum Status {
     this.role = role;
   }
 
-  /** For people. */
+  /** Returns the name of this status, for display. */
   public String word() {
     return word;
   }
 
-  /** The word of the framework. */
+  /** Returns the corresponding backend-independent role. */
   public Role role() {
     return role;
   }

@@ -25,12 +25,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Votes for another view, enters it, and takes its log (VRR §4.2). Says when this replica may serve
- * as primary; what a primary then does is not its business.
+ * The view change protocol (VRR §4.2): votes for a new view, enters it, and installs its log. The
+ * caller takes over once this replica may serve as primary.
  *
- * <p>A vote changes nothing at the voter: only a quorum of votes moves a replica on, or a message
- * of a view to which such a quorum has moved others. So a replica that hears nothing cannot drag
- * the group from view to view.
+ * <p>Voting does not change the voter's view. A replica advances only on a quorum of votes, or on a
+ * message from a view that such a quorum has established. A replica that cannot receive messages
+ * therefore cannot force repeated view changes.
  */
 public final class ViewChange {
   private final VsrLog log;
@@ -44,10 +44,10 @@ public final class ViewChange {
   private final long heartbeatNanos;
   private long resendNanos = Long.MAX_VALUE;
 
-  /** The view that this replica asks for; 0: none. */
+  /** The view that this replica is voting for, or 0 for none. */
   private long campaign;
 
-  /** Works on the given log and state. */
+  /** Creates the view change state for one start of the replica. */
   public ViewChange(
       VsrConfig config,
       VsrLog log,
@@ -67,7 +67,7 @@ public final class ViewChange {
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
-  /** Takes its place after a restart. */
+  /** Determines the initial status from the restored state. */
   public void start(Now now, Effects out) {
     // With leases, a promise may have been made just before the restart.
     promise.renew(now);
@@ -87,8 +87,7 @@ public final class ViewChange {
       announce(out);
       sendLog(now);
     } else if (group.leads(log.view())) {
-      // What it had prepared may be lost, and others may have it.
-      // Rule: Never lead a view twice.
+      // It may have lost ops that it had already sent to backups. Rule: Never lead a view twice.
       abdicate("restarted as the primary of view " + log.view(), now, out);
     } else {
       state.become(Status.BACKUP, null, "restarted as a backup");
@@ -100,7 +99,7 @@ public final class ViewChange {
     return log.incarnations().diskLost() ? Status.RECOVERING : Status.RECOVERING_HEAD;
   }
 
-  /** Says anew why a replica that takes part in nothing waits. */
+  /** Updates the reported status and reason of a recovering replica. */
   public void explain(String why, Effects out) {
     if (!why.equals(state.reason()) || state.status() != mutedStatus()) {
       state.become(mutedStatus(), state.primary(), why);
@@ -108,13 +107,13 @@ public final class ViewChange {
     }
   }
 
-  /** When {@link #onTick} is due. */
+  /** Returns when {@link #onTick} is due. */
   public long deadlineNanos() {
     long due = Math.min(resendNanos, promise.deadlineNanos());
     return state.status() == Status.PRIMARY ? due : Math.min(due, watch.deadlineNanos());
   }
 
-  /** Whether patience has ended, or something must be said again. */
+  /** Handles the view-change timeout, lease expiry and retransmissions. */
   public void onTick(Now now, Effects out) {
     long nowNanos = now.monotonicNanos();
     long later = promise.viewToEnter(now);
@@ -144,30 +143,30 @@ public final class ViewChange {
     }
   }
 
-  /** The connection to another replica broke. */
+  /** Handles a closed connection, which may indicate that the primary has died. */
   public void onDisconnected(NodeId peer, Now now) {
     if (state.status() == Status.BACKUP && peer.equals(state.primary())) {
       watch.onDisconnected(now);
     }
   }
 
-  /** Whether a later view, of which a message tells, has to wait: a lease may rest on this one. */
+  /** Returns true if the message's later view must wait because the primary may hold a lease. */
   public boolean postpones(NodeId from, VsrMessage message, Now now) {
     return state.status() != Status.PRIMARY
         && promise.postpones(from, message, group.primaryOf(log.view()), now);
   }
 
-  /** Whether it waits only for the end of a lease to enter a later view. */
+  /** Returns true if this replica will enter a later view as soon as the lease expires. */
   public boolean isLeaving() {
     return promise.hasViewWaiting();
   }
 
-  /** Asks for a later view, and counts who does, too (VRR §4.2 step 1). */
+  /** Sends StartViewChange, and enters the view if a quorum has voted for it (VRR §4.2 step 1). */
   public void propose(long view, Now now, Effects out) {
     Check.that(view > log.view(), "view %s is proposed in view %s", view, log.view());
     campaign = view;
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
-    // A primary with a lease yields only once it has forfeited that.
+    // A primary gives up its lease before it yields.
     boolean yields =
         group.leads(log.view()) && (gathering.gaveUp() || state.status() == Status.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
@@ -177,18 +176,18 @@ public final class ViewChange {
     enterIfAgreed(now, out);
   }
 
-  /** Whether this replica asks for another view. */
+  /** Returns true if this replica is voting for a later view. */
   public boolean campaigns() {
     return campaign != 0;
   }
 
-  /** No longer asks for another view. */
+  /** Stops voting for a later view and discards the votes received. */
   public void withdraw() {
     campaign = 0;
     votes.clear();
   }
 
-  /** Another replica asks for a later view. Rule: Vote without changing the view. */
+  /** Handles another replica's vote for a later view. Rule: Vote without changing the view. */
   public void onStartViewChange(NodeId from, StartViewChange vote, Now now, Effects out) {
     if (log.muted()) {
       out.trace(new Trace.Ignored(from, vote.name(), "the end of its own log is not certain"));
@@ -231,7 +230,7 @@ public final class ViewChange {
     }
   }
 
-  /** The replica was primary of its view and no longer is; nobody else can be, in this view. */
+  /** Steps down as primary and proposes the next view, because a view has only one primary. */
   public void abdicate(String why, Now now, Effects out) {
     state.become(Status.VIEW_CHANGE, null, why);
     announce(out);
@@ -241,9 +240,9 @@ public final class ViewChange {
   }
 
   /**
-   * The primary of the current view spoke.
+   * Records a message from the primary of the current view.
    *
-   * @param pauseNanos how much later than usual it will speak again
+   * @param pauseNanos the extra delay before the primary's next heartbeat
    */
   public void hearPrimary(NodeId from, long pauseNanos, Now now, Effects out) {
     Check.that(
@@ -260,7 +259,7 @@ public final class ViewChange {
     }
   }
 
-  /** Sends, once all it says is durable, what this replica's log is. */
+  /** Reports this replica's log to the new primary once that log is durable. */
   private void sendLog(Now now) {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     NodeId primary = group.primaryOf(log.view());
@@ -270,7 +269,10 @@ public final class ViewChange {
     log.release(new Outgoing(primary, offer()));
   }
 
-  /** The log of a learner counts for nothing: it only wants to know that of the view. */
+  /**
+   * Returns DoViewChange for a voter. A learner's log does not count, so it only requests
+   * StartView.
+   */
   private VsrMessage offer() {
     return group.votes(group.self()) ? gathering.ownLog() : new RequestStartView(log.view(), 0);
   }
@@ -283,21 +285,21 @@ public final class ViewChange {
     }
   }
 
-  /** The log of another replica, for this one as the new primary (VRR §4.2 step 3). */
+  /** Handles a DoViewChange as the new primary (VRR §4.2 step 3). */
   public void onDoViewChange(NodeId from, DoViewChange change, Now now, Effects out) {
     if (gathering.add(from, change, out)) {
       choose(now, out);
     }
   }
 
-  /** Something became durable; perhaps what this replica's own log says. */
+  /** Counts the new primary's own log towards the quorum once it is durable. */
   public void onDurable(Now now, Effects out) {
     if (gathering.addOwn()) {
       choose(now, out);
     }
   }
 
-  /** Takes an entry that was read back; false if the load was not for this. */
+  /** Resumes log selection with an entry read from disk. Returns false for an unrelated load. */
   public boolean onLoaded(long id, List<Entry> entries, Now now, Effects out) {
     if (!installer.onLoaded(id, entries)) {
       return false;
@@ -312,22 +314,24 @@ public final class ViewChange {
     }
   }
 
-  /** Whether the log of the view was chosen here and is being completed. */
+  /** Returns true if this replica has selected the log but has not yet started the view. */
   public boolean completing() {
     return gathering.completing();
   }
 
-  /** Whether this replica has, durably, the whole log of the view that it is to lead. */
+  /** Returns true if the entire selected log is durable locally, so the view can start. */
   public boolean mayLead() {
     return gathering.mayLead();
   }
 
-  /** Last op known to be committed by those who gave their logs. */
+  /** Returns the highest commit-number in the DoViewChange messages. */
   public long commit() {
     return gathering.commit();
   }
 
-  /** Who can give an op of the log being completed; another one than {@code before}, if any. */
+  /**
+   * Returns a replica that holds the op, preferably not {@code before}, or null if there is none.
+   */
   public @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
     return gathering.holderOf(op, before);
   }
@@ -344,16 +348,17 @@ public final class ViewChange {
   }
 
   /**
-   * Takes the log of the view from its primary (VRR §4.2 step 5).
+   * Installs the log from the primary's StartView (VRR §4.2 step 5).
    *
-   * @return whether it is this replica's log now; if not, a part of it must come first
+   * @return true if it was installed; false if a snapshot or a disk read is needed first, or the
+   *     replica is halting
    */
   public boolean onStartView(StartView start, Effects out) {
     NodeId primary = group.primaryOf(log.view());
     return installer.install(start.log(), primary, out) == LogInstaller.Outcome.INSTALLED;
   }
 
-  /** Has the log of the view, or the beginning of it, and follows its primary. */
+  /** Becomes a backup. The local log must be a prefix of the view's log. */
   public void follow(NodeId primary, String why, Now now, Effects out) {
     resendNanos = Long.MAX_VALUE;
     state.become(Status.BACKUP, primary, why);
@@ -361,7 +366,7 @@ public final class ViewChange {
     announce(out);
   }
 
-  /** Tells the runtime where this replica stands. */
+  /** Reports the current role, view and primary to the runtime. */
   public void announce(Effects out) {
     out.role(new RoleChange(state.status().role(), log.view(), state.primary(), state.reason()));
   }

@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Who asked for which view, and when; each one's last word counts, and not for long. */
+/** The StartViewChange votes received. Only each replica's latest vote counts, until it expires. */
 final class Votes {
   private record Vote(long view, long untilNanos) {}
 
