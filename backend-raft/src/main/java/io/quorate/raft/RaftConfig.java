@@ -7,27 +7,28 @@ import io.quorate.core.quorum.Quiescence;
 import java.time.Duration;
 
 /**
- * What an operator can set about the Raft backend. Keys in messages are those of the configuration
- * file, below {@code quorate.raft}.
+ * Settings of the Raft backend. Validation errors name the configuration keys under {@code
+ * quorate.raft}.
  */
 public record RaftConfig(
     Timing timing, Safeguards safeguards, Pipeline pipeline, Snapshots snapshots) {
   private static final SettingChecks CHECK = new SettingChecks("quorate.raft");
 
   /**
-   * When what is due.
+   * Timeouts and intervals.
    *
-   * @param electionTimeoutMin a replica that heard no leader for this long may start to campaign,
-   *     and only then gives its vote to another
-   * @param electionTimeoutMax by then it has started; each wait is drawn anew between the two
-   * @param patienceMax what {@code electionTimeoutMax} grows to, at most, where leaders are heard
-   *     late; the lower one grows with it
-   * @param heartbeatInterval a leader is heard at least this often; at most a third of {@code
+   * @param electionTimeoutMin the minimum time without contact with a leader before a replica
+   *     campaigns or votes for another candidate
+   * @param electionTimeoutMax the maximum election timeout; each timeout is chosen randomly between
+   *     the two bounds
+   * @param patienceMax the limit to which {@code electionTimeoutMax} grows when heartbeats arrive
+   *     late; the minimum grows with it
+   * @param heartbeatInterval the time between heartbeats; at most a third of {@code
    *     electionTimeoutMin}
-   * @param diskStallTimeout a replica whose oldest write is not durable after this time gives
-   *     leadership away and does not campaign
-   * @param rest how much later a leader is heard once its group has nothing to do, see {@link
-   *     Quiescence}; 0: never
+   * @param diskStallTimeout how long a write may take before the replica gives up leadership and
+   *     stops campaigning
+   * @param rest the extra delay between heartbeats while the group is idle, or 0 for none; see
+   *     {@link Quiescence}
    */
   public record Timing(
       Duration electionTimeoutMin,
@@ -36,7 +37,7 @@ public record RaftConfig(
       Duration heartbeatInterval,
       Duration diskStallTimeout,
       Duration rest) {
-    /** Refuses what could never work. */
+    /** Validates that the durations are in range and consistent with each other. */
     public Timing {
       CHECK.positive(heartbeatInterval, "heartbeat-interval");
       CHECK.positive(electionTimeoutMin, "election-timeout");
@@ -46,7 +47,7 @@ public record RaftConfig(
       CHECK.upTo(rest, Quiescence.LONGEST, "rest");
     }
 
-    /** Of a group that never rests. */
+    /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
     public Timing(
         Duration electionTimeoutMin,
         Duration electionTimeoutMax,
@@ -62,7 +63,7 @@ public record RaftConfig(
           Quiescence.NONE);
     }
 
-    /** The same with another pause of groups that have nothing to do. */
+    /** Returns a copy with the given extra delay between the heartbeats of an idle group. */
     public Timing withRest(Duration pause) {
       return new Timing(
           electionTimeoutMin,
@@ -73,7 +74,7 @@ public record RaftConfig(
           pause);
     }
 
-    /** With timeouts that grow to 3 s, unless they are that long already. */
+    /** Creates timing settings whose timeout can grow to 3 s, unless it is already that long. */
     public Timing(
         Duration electionTimeoutMin,
         Duration electionTimeoutMax,
@@ -87,13 +88,19 @@ public record RaftConfig(
           diskStallTimeout);
     }
 
-    /** What the timeouts may grow to if nothing is said about it: 3 s, or what they are. */
+    /**
+     * Returns the default limit of the adaptive timeout: 3 s, or the given timeout if that is
+     * longer.
+     */
     public static Duration patienceMax(Duration electionTimeoutMax) {
       Duration usual = Duration.ofSeconds(3);
       return electionTimeoutMax.compareTo(usual) > 0 ? electionTimeoutMax : usual;
     }
 
-    /** 150 to 300 ms, 50 ms, 2 s. */
+    /**
+     * Returns the defaults: an election timeout of 150 to 300 ms that can grow to 3 s, a heartbeat
+     * every 50 ms, and a disk stall timeout of 2 s.
+     */
     public static Timing defaults() {
       return new Timing(
           Duration.ofMillis(150),
@@ -104,38 +111,41 @@ public record RaftConfig(
   }
 
   /**
-   * What keeps the group calm and reads honest.
+   * Settings for leader stability and lease reads.
    *
-   * @param preVote ask before a term is spent on a campaign
-   * @param checkQuorum a leader that hears no majority for the upper election timeout steps down
-   * @param leaseReads serve {@code LEASE} reads without asking the group; relies on clocks that run
-   *     at nearly the same rate
-   * @param clockDriftMax by what fraction two clocks of the group may run apart; shortens the lease
+   * @param preVote whether a replica must win a pre-vote before it increments its term
+   * @param checkQuorum whether a leader steps down after the maximum election timeout without
+   *     contact with a majority
+   * @param leaseReads whether to serve {@code LEASE} reads without contacting a quorum; requires
+   *     clocks that run at nearly the same rate
+   * @param clockDriftMax the maximum difference in rate between two clocks, as a fraction; the
+   *     lease is shortened by this fraction
    */
   public record Safeguards(
       boolean preVote, boolean checkQuorum, boolean leaseReads, double clockDriftMax) {
-    /** Refuses a drift that leaves no lease. */
+    /** Validates that the clock drift leaves a usable lease. */
     public Safeguards {
       CHECK.clockDrift(clockDriftMax);
     }
 
-    /** Pre-vote and check-quorum on, leases off with a drift of 1 %. */
+    /** Returns the defaults: pre-vote and check-quorum on, lease reads off, and 1% clock drift. */
     public static Safeguards defaults() {
       return new Safeguards(true, true, false, 0.01);
     }
   }
 
   /**
-   * How much may be on its way.
+   * Flow control and memory limits for replication.
    *
-   * @param appendBytesMax entries in one message; a larger entry goes alone
-   * @param appendsInFlightMax unacknowledged messages to one follower
-   * @param appendBytesInFlightMax unacknowledged bytes to one follower
-   * @param batchesInFlightMax uncommitted batches of a leader
-   * @param uncommittedBytesMax uncommitted bytes of a leader
-   * @param logWindowBytes how much of the end of the log stays in memory; what is older is read
-   *     from the disk again for whoever lags. More is slower: entries that outlive a young
-   *     collection are copied by it, and no longer in the processor's cache when they are let go
+   * @param appendBytesMax the maximum size of the entries in one message; a larger entry is sent
+   *     alone
+   * @param appendsInFlightMax the maximum number of unacknowledged messages per follower
+   * @param appendBytesInFlightMax the maximum number of unacknowledged bytes per follower
+   * @param batchesInFlightMax the maximum number of uncommitted batches on the leader
+   * @param uncommittedBytesMax the maximum number of uncommitted bytes on the leader
+   * @param logWindowBytes the size of the log tail kept in memory; older entries are read from disk
+   *     for lagging replicas. A larger window is slower: the garbage collector copies entries that
+   *     survive a young collection, and they have left the CPU cache by the time they are evicted
    */
   public record Pipeline(
       int appendBytesMax,
@@ -144,7 +154,7 @@ public record RaftConfig(
       int batchesInFlightMax,
       long uncommittedBytesMax,
       long logWindowBytes) {
-    /** Refuses bounds that would stop all progress. */
+    /** Validates that the limits are in range. */
     public Pipeline {
       CHECK.atLeast(appendBytesMax, 1, "append-size-max");
       CHECK.between(appendsInFlightMax, 1, 1024, "appends-in-flight-max");
@@ -154,62 +164,68 @@ public record RaftConfig(
       CHECK.atLeast(logWindowBytes, 1, "log-window");
     }
 
-    /** 1 MiB a message, 64 messages and 16 MiB a follower, 32 batches, 16 MiB, 4 MiB. */
+    /**
+     * Returns the defaults: 1 MiB per message, 64 messages and 16 MiB in flight per follower, 32
+     * batches and 16 MiB uncommitted, and a 4 MiB log window.
+     */
     public static Pipeline defaults() {
       return new Pipeline(1 << 20, 64, 16L << 20, 32, 16L << 20, 4L << 20);
     }
   }
 
   /**
-   * How snapshots travel, and how much log is kept behind them.
+   * Settings for snapshot transfer and log retention.
    *
-   * @param chunkBytes of a snapshot in one message
-   * @param retainBytes of log kept behind a snapshot for followers that lag a little, about
-   * @param retainSlots of log kept behind what the slowest live follower has
+   * @param chunkBytes the maximum number of snapshot bytes in one message
+   * @param retainBytes the approximate maximum size of the log kept before a snapshot for lagging
+   *     followers
+   * @param retainSlots the number of entries kept before the position of the slowest live follower,
+   *     within {@code retainBytes}
    */
   public record Snapshots(int chunkBytes, long retainBytes, long retainSlots) {
-    /** Refuses bounds that make no sense. */
+    /** Validates that the limits are in range. */
     public Snapshots {
       CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
       CHECK.atLeast(retainBytes, 0, "retain-bytes");
       CHECK.atLeast(retainSlots, 0, "retain-slots");
     }
 
-    /** 1 MiB, 64 MiB, 1024 slots. */
+    /** Returns the defaults: 1 MiB chunks, and retention of 64 MiB and 1024 slots. */
     public static Snapshots defaults() {
       return new Snapshots(1 << 20, 64L << 20, 1024);
     }
   }
 
-  /** What holds when nothing is set. */
+  /** Returns the default settings. */
   public static RaftConfig defaults() {
     return new RaftConfig(
         Timing.defaults(), Safeguards.defaults(), Pipeline.defaults(), Snapshots.defaults());
   }
 
-  /** The same with another timing. */
+  /** Returns a copy with the given timing settings. */
   public RaftConfig with(Timing other) {
     return new RaftConfig(other, safeguards, pipeline, snapshots);
   }
 
-  /** The same with other safeguards. */
+  /** Returns a copy with the given safeguards. */
   public RaftConfig with(Safeguards other) {
     return new RaftConfig(timing, other, pipeline, snapshots);
   }
 
-  /** The same with another pipeline. */
+  /** Returns a copy with the given pipeline limits. */
   public RaftConfig with(Pipeline other) {
     return new RaftConfig(timing, safeguards, other, snapshots);
   }
 
-  /** The same with another way of keeping snapshots. */
+  /** Returns a copy with the given snapshot settings. */
   public RaftConfig with(Snapshots other) {
     return new RaftConfig(timing, safeguards, pipeline, other);
   }
 
   /**
-   * How long a lease lasts from the moment its heartbeat left: voters refuse others for the lower
-   * election timeout by their clocks, so the leader must count less by its own.
+   * Returns the lease duration, measured from when a heartbeat is sent. Voters reject other
+   * candidates for the minimum election timeout on their own clocks, so the leader subtracts the
+   * maximum clock drift.
    */
   public long leaseNanos() {
     return (long) (timing.electionTimeoutMin.toNanos() * (1 - safeguards.clockDriftMax));

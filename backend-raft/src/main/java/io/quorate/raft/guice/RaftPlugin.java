@@ -41,7 +41,7 @@ public final class RaftPlugin implements BackendPlugin {
   }
 
   static RaftConfig read(ConfigSection section) {
-    // Read in full before anything is refused, so that all wrong values are told at once.
+    // Read all settings before validating, so that invalid values are reported together.
     boolean leases = section.clusterWide().flag("lease-reads", Safeguards.defaults().leaseReads());
     ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();

@@ -12,11 +12,11 @@ import io.quorate.sim.oracle.Traits;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Raft as the simulator runs it: a configuration for each seed, and the rules of its votes. */
+/** Sets up Raft for the simulator, with a configuration per seed and invariant checks. */
 public final class RaftWorlds {
   private RaftWorlds() {}
 
-  /** Raft with options drawn from the seed. */
+  /** Returns a backend with random settings derived from the seed. */
   public static SimBackend swarm() {
     return new SimBackend(
         "raft",
@@ -42,7 +42,7 @@ public final class RaftWorlds {
             List.of(new VoteRules(), new LeaseRules(new LeaseGrants(config.leaseNanos(), clocks))));
   }
 
-  /** Raft with this configuration. */
+  /** Returns a backend with the given settings. */
   public static SimBackend with(RaftConfig config) {
     return new SimBackend(
         "raft",

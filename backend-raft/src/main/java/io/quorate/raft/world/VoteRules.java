@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No replica votes twice in a term (§5.2), whatever crashed in between; and none says what it would
- * not know after a crash, term and vote being what it must remember.
+ * Checks that no replica votes for two candidates in a term (§5.2), even across crashes, and that
+ * term and vote are durable before any message that depends on them is sent.
  */
 public final class VoteRules implements ProtocolInvariant {
   private record Vote(NodeId voter, long term) {}
@@ -45,7 +45,8 @@ public final class VoteRules implements ProtocolInvariant {
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
     HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
     if (durable.memory() == Memory.PROMISES_LOST) {
-      // Its own campaigns have ended with its memory; if anybody had joined one, it would be told.
+      // Its own campaigns ended with the loss. If a voter had joined one, recovery reports that
+      // term.
       votes.entrySet().removeIf(vote -> isOwn(from, vote.getKey(), vote.getValue()));
     }
     switch (message) {

@@ -12,7 +12,8 @@ import io.quorate.api.Role;
  * FOLLOWER       PRE_CANDIDATE  the election timeout expires
  * FOLLOWER       CANDIDATE      the leader transfers leadership to it
  * PRE_CANDIDATE  CANDIDATE      a majority would vote for it
- * PRE_CANDIDATE  FOLLOWER       it sees a leader or a later term, loses the pre-vote, or another pre-candidate takes priority
+ * PRE_CANDIDATE  FOLLOWER       it sees a leader or a later term, loses the pre-vote, or
+ *                               another pre-candidate takes priority
  * CANDIDATE      LEADER         a majority voted for it
  * CANDIDATE      FOLLOWER       it sees a leader or a later term, or a majority rejects it
  * CANDIDATE      PRE_CANDIDATE  the election timeout expires without a winner
