@@ -6,32 +6,33 @@ import io.quorate.core.check.SettingChecks;
 import java.time.Duration;
 
 /**
- * What an operator can set about the Paxos backend. Keys in messages are those of the configuration
- * file, below {@code quorate.paxos}.
+ * Settings of the Paxos backend. Validation errors name the configuration keys under {@code
+ * quorate.paxos}.
  *
- * @param acceptQuorum so many acceptors decide a slot; 0: a majority. A new leader then asks as
- *     many as it takes to meet one of them
+ * @param acceptQuorum the number of acceptors that decide a slot (the phase 2 quorum), or 0 for a
+ *     majority. The phase 1 quorum is at least a majority, and large enough to intersect it
  */
 public record PaxosConfig(
     Timing timing, int acceptQuorum, Leases leases, Pipeline pipeline, Snapshots snapshots) {
   private static final SettingChecks CHECK = new SettingChecks("quorate.paxos");
 
-  /** Refuses a quorum that cannot be. */
+  /** Validates that the quorum size is not negative. */
   public PaxosConfig {
     CHECK.atLeast(acceptQuorum, 0, "accept-quorum");
   }
 
   /**
-   * When what is due.
+   * Timeouts and intervals.
    *
-   * @param electionTimeoutMin a replica that heard no leader for this long may propose itself, and
-   *     only then promises anything to another
-   * @param electionTimeoutMax by then it has; each wait is drawn anew between the two
-   * @param patienceMax what {@code electionTimeoutMax} grows to, at most, where leaders are heard
+   * @param electionTimeoutMin the minimum time without contact with a leader before a replica
+   *     starts phase 1 or promises a ballot to another proposer
+   * @param electionTimeoutMax the maximum election timeout; each timeout is chosen randomly between
+   *     the two bounds
+   * @param patienceMax the limit to which {@code electionTimeoutMax} grows when heartbeats arrive
    *     late
-   * @param heartbeatInterval a leader is heard at least this often
-   * @param diskStallTimeout a leader whose oldest write is not durable after this time lets another
-   *     one lead
+   * @param heartbeatInterval the time between heartbeats; at most a third of {@code
+   *     electionTimeoutMin}
+   * @param diskStallTimeout how long a write may take before the leader gives up leadership
    */
   public record Timing(
       Duration electionTimeoutMin,
@@ -39,7 +40,7 @@ public record PaxosConfig(
       Duration patienceMax,
       Duration heartbeatInterval,
       Duration diskStallTimeout) {
-    /** Refuses what could never work. */
+    /** Validates that the durations are in range and consistent with each other. */
     public Timing {
       CHECK.positive(heartbeatInterval, "heartbeat-interval");
       CHECK.positive(electionTimeoutMin, "election-timeout");
@@ -48,13 +49,19 @@ public record PaxosConfig(
           electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "proposers");
     }
 
-    /** What the timeout may grow to if nothing is said about it: 3 s, or what it is. */
+    /**
+     * Returns the default limit of the adaptive timeout: 3 s, or the given timeout if that is
+     * longer.
+     */
     public static Duration patienceMax(Duration electionTimeoutMax) {
       Duration usual = Duration.ofSeconds(3);
       return electionTimeoutMax.compareTo(usual) > 0 ? electionTimeoutMax : usual;
     }
 
-    /** 150 to 300 ms, up to 3 s; 50 ms; 2 s. */
+    /**
+     * Returns the defaults: an election timeout of 150 to 300 ms that can grow to 3 s, a heartbeat
+     * every 50 ms, and a disk stall timeout of 2 s.
+     */
     public static Timing defaults() {
       return new Timing(
           Duration.ofMillis(150),
@@ -66,31 +73,35 @@ public record PaxosConfig(
   }
 
   /**
-   * Reads without asking the group.
+   * Settings for lease reads.
    *
-   * @param reads serve {@code LEASE} reads so; relies on clocks that run at nearly the same rate
-   * @param clockDriftMax by what fraction two clocks of the group may run apart; shortens the lease
+   * @param reads whether to serve {@code LEASE} reads without contacting a quorum; requires clocks
+   *     that run at nearly the same rate
+   * @param clockDriftMax the maximum difference in rate between two clocks, as a fraction; the
+   *     lease is shortened by this fraction
    */
   public record Leases(boolean reads, double clockDriftMax) {
-    /** Refuses a drift that leaves no lease. */
+    /** Validates that the clock drift leaves a usable lease. */
     public Leases {
       CHECK.clockDrift(clockDriftMax);
     }
 
-    /** Off, with a drift of 1 %. */
+    /** Returns the defaults: lease reads off, and 1% clock drift. */
     public static Leases defaults() {
       return new Leases(false, 0.01);
     }
   }
 
   /**
-   * How much may be on its way.
+   * Flow control and memory limits for replication.
    *
-   * @param acceptBytesMax entries in one message to a replica that lags; a larger entry goes alone
-   * @param aheadBytesMax entries that an acceptor keeps beyond a gap, in its hard state
-   * @param batchesInFlightMax undecided entries of a leader
-   * @param uncommittedBytesMax undecided bytes of a leader
-   * @param logWindowBytes how much of the end of the log stays in memory
+   * @param acceptBytesMax the maximum size of the entries in one message to a lagging replica; a
+   *     larger entry is sent alone
+   * @param aheadBytesMax the maximum size of the entries after a gap that an acceptor keeps in its
+   *     hard state
+   * @param batchesInFlightMax the maximum number of undecided entries on the leader
+   * @param uncommittedBytesMax the maximum number of undecided bytes on the leader
+   * @param logWindowBytes the size of the log tail kept in memory
    */
   public record Pipeline(
       int acceptBytesMax,
@@ -98,10 +109,10 @@ public record PaxosConfig(
       int batchesInFlightMax,
       long uncommittedBytesMax,
       long logWindowBytes) {
-    /** Hard states that are longer than this are not kept a second time beside the log. */
+    /** Keeps the hard state small enough for storage to hold a second copy outside the log. */
     private static final int AHEAD_MOST = 24 << 10;
 
-    /** Refuses bounds that would stop all progress. */
+    /** Validates that the limits are in range. */
     public Pipeline {
       CHECK.atLeast(acceptBytesMax, 1, "accept-size-max");
       CHECK.between(aheadBytesMax, 0, AHEAD_MOST, "ahead-bytes-max");
@@ -110,59 +121,62 @@ public record PaxosConfig(
       CHECK.atLeast(logWindowBytes, 1, "log-window");
     }
 
-    /** 1 MiB a message, 24 KiB ahead, 32 entries, 16 MiB, 4 MiB. */
+    /**
+     * Returns the defaults: 1 MiB per message, 24 KiB after a gap, 32 entries and 16 MiB undecided,
+     * and a 4 MiB log window.
+     */
     public static Pipeline defaults() {
       return new Pipeline(1 << 20, AHEAD_MOST, 32, 16L << 20, 4L << 20);
     }
   }
 
   /**
-   * How snapshots travel.
+   * Settings for snapshot transfer.
    *
-   * @param chunkBytes of a snapshot in one message
+   * @param chunkBytes the maximum number of snapshot bytes in one message
    */
   public record Snapshots(int chunkBytes) {
-    /** Refuses a bound that makes no sense. */
+    /** Validates that the chunk size is positive. */
     public Snapshots {
       CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
     }
 
-    /** 1 MiB. */
+    /** Returns the default of 1 MiB chunks. */
     public static Snapshots defaults() {
       return new Snapshots(1 << 20);
     }
   }
 
-  /** What holds when nothing is set. */
+  /** Returns the default settings. */
   public static PaxosConfig defaults() {
     return new PaxosConfig(
         Timing.defaults(), 0, Leases.defaults(), Pipeline.defaults(), Snapshots.defaults());
   }
 
-  /** The same with another timing. */
+  /** Returns a copy with the given timing settings. */
   public PaxosConfig with(Timing other) {
     return new PaxosConfig(other, acceptQuorum, leases, pipeline, snapshots);
   }
 
-  /** The same with another pipeline. */
+  /** Returns a copy with the given pipeline limits. */
   public PaxosConfig with(Pipeline other) {
     return new PaxosConfig(timing, acceptQuorum, leases, other, snapshots);
   }
 
-  /** The same with another number of acceptors that decide. */
+  /** Returns a copy with the given phase 2 quorum size. */
   public PaxosConfig withAcceptQuorum(int other) {
     return new PaxosConfig(timing, other, leases, pipeline, snapshots);
   }
 
-  /** The same with other leases. */
+  /** Returns a copy with the given lease settings. */
   public PaxosConfig with(Leases other) {
     return new PaxosConfig(timing, acceptQuorum, other, pipeline, snapshots);
   }
 
   /**
-   * How long a lease lasts from the moment its sign of life left: acceptors promise nobody else a
-   * ballot for the lower election timeout by their clocks, so the leader must count less by its
-   * own. 0 without leases.
+   * Returns the lease duration, measured from when a heartbeat is sent, or 0 if lease reads are
+   * off. Acceptors reject other proposers for the minimum election timeout on their own clocks, so
+   * the leader subtracts the maximum clock drift.
    */
   public long leaseNanos() {
     return leases.reads

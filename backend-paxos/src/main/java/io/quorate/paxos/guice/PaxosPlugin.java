@@ -24,13 +24,13 @@ import java.time.Duration;
  * Reads the section {@code quorate.paxos}:
  *
  * <pre>
- * election-timeout = 150 ms .. 300 ms  a replica that hears no leader for so long wants to lead
- * patience-max = 3 s                 what that grows to where leaders are heard late
+ * election-timeout = 150 ms .. 300 ms  time without a leader before starting phase 1
+ * patience-max = 3 s                 limit of the adaptive election timeout
  * heartbeat-interval = 50 ms
  * disk-stall-timeout = 2 s
- * accept-quorum = 0                  so many decide a slot; 0: a majority
- * lease-reads = false                serve LEASE reads without asking the group
- * clock-drift-max-permille = 10      by how much two clocks may run apart; shortens the lease
+ * accept-quorum = 0                  phase 2 quorum size; 0: a majority
+ * lease-reads = false                serve LEASE reads without contacting a quorum
+ * clock-drift-max-permille = 10      maximum clock rate difference; shortens the lease
  * accept-size-max = 1 MiB            entries in one message to a replica that lags
  * ahead-bytes-max = 24 KiB           entries that are accepted beyond a gap
  * batches-in-flight-max = 32
@@ -55,7 +55,7 @@ public final class PaxosPlugin implements BackendPlugin {
   }
 
   static PaxosConfig read(ConfigSection section) {
-    // Read in full before anything is refused, so that all wrong values are told at once.
+    // Read all settings before validating, so that invalid values are reported together.
     Timing byDefault = Timing.defaults();
     boolean leases = section.clusterWide().flag("lease-reads", Leases.defaults().reads());
     ConfigSection shared = leaseTiming(section, leases);

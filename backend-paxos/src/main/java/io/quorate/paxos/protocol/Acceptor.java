@@ -61,7 +61,7 @@ final class Acceptor {
     long parentEpoch = message.parentEpoch();
     for (Entry entry : message.entries()) {
       if (log.contradicts(entry.slot(), entry.epoch())) {
-        // A leader must have every decided entry, so other members have lost acknowledged writes.
+        // The leader lacks a decided entry, so other members have lost acknowledged writes.
         out.standAside(
             Forgotten.at(
                 entry.slot(), log.epochAt(entry.slot()), from, "one of epoch " + entry.epoch()));

@@ -135,7 +135,7 @@ final class Supplier {
           && log.hasWhole(place.slot(), place.epoch())
           && (firstOnDisk == 0 || place.slot() == lastOnDisk + 1)) {
         firstOnDisk = firstOnDisk == 0 ? place.slot() : firstOnDisk;
-        lastOnDisk = place.slot(); // a load reads one contiguous range; the peer retries the rest
+        lastOnDisk = place.slot(); // a load reads one range; the peer retries the rest
       }
     }
     if (held.isEmpty() && firstOnDisk > 0) {

@@ -24,9 +24,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holds between the messages of all replicas, whatever crashed in between: a ballot has one
- * proposer, which proposes one value for a slot; an acceptor says nothing that it would not know
- * after a crash; and whoever has helped to decide a value names it to every later proposer.
+ * Checks the Paxos invariants on the messages of all replicas, even across crashes.
+ *
+ * <ul>
+ *   <li>A ballot has one proposer, which proposes one value per slot.
+ *   <li>A promise is durable before any message that depends on it is sent.
+ *   <li>An acceptor whose vote helped to decide a value reports it to every later proposer.
+ * </ul>
  */
 public final class BallotRules implements ProtocolInvariant {
   private static final long LOOKED_BACK = 32;
@@ -38,12 +42,12 @@ public final class BallotRules implements ProtocolInvariant {
   private final Map<Long, Entry> decided = new HashMap<>();
   private final Map<NodeId, Long> through = new HashMap<>();
 
-  /** The last ballot in which an acceptor has said that it accepted a slot. */
+  /** By acceptor and slot, the highest ballot in which the slot was acknowledged. */
   private final Map<NodeId, TreeMap<Long, Long>> accepted = new HashMap<>();
 
   private final boolean decidesAlone;
 
-  /** For groups in which a majority decides. */
+  /** Creates the check for a group with majority quorums. */
   public BallotRules() {
     this(0);
   }
@@ -52,7 +56,10 @@ public final class BallotRules implements ProtocolInvariant {
     decidesAlone = acceptQuorum == 1;
   }
 
-  /** A replica on an old copy of its disk is not watched: only its receivers show what it says. */
+  /**
+   * Records acknowledgements on receipt, because the simulator does not observe the sends of a
+   * replica that runs on an old copy of its disk.
+   */
   @Override
   public void onEvent(NodeId node, Event event) {
     if (event instanceof Event.Received heard && heard.message() instanceof Accepted answer) {
@@ -100,8 +107,9 @@ public final class BallotRules implements ProtocolInvariant {
   }
 
   /**
-   * Rule: Change members only with the log before the change. Whatever the quorum: if it took
-   * another voter's help, then one that has no gap.
+   * Checks that if other voters accepted a membership change, at least one has the log up to it
+   * without gaps. This holds for any quorum size. Rule: Change members only with the log before the
+   * change.
    */
   private void hasSecondCopy(NodeId leader, Entry change) {
     boolean helped = false;
@@ -126,7 +134,10 @@ public final class BallotRules implements ProtocolInvariant {
         + (state.memory().isWhole() ? "" : ", memory incomplete");
   }
 
-  /** Rule: Propose what was accepted last. That takes acceptors that tell it. */
+  /**
+   * Checks that a promise reports each vote that helped to decide a value. Rule: Propose what was
+   * accepted last.
+   */
   private void remembersVotes(NodeId from, Promise promise) {
     TreeMap<Long, Long> slots = accepted.getOrDefault(from, new TreeMap<>());
     slots
@@ -147,8 +158,8 @@ public final class BallotRules implements ProtocolInvariant {
   }
 
   /**
-   * Whoever has accepted another value since did not help: it was decided in a later ballot, by
-   * others.
+   * Returns true if the vote is for the decided value or from a later ballot. An acceptor that has
+   * since accepted another value did not help: others decided the slot in a later ballot.
    */
   private static boolean names(Vote vote, Entry decided, long ballot) {
     return vote.epoch() == decided.epoch() || vote.in() > ballot;

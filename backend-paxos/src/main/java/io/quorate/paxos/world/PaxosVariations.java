@@ -39,7 +39,7 @@ public final class PaxosVariations {
         new PaxosConfig.Snapshots((int) logarithmic(random, 300, 100_000)));
   }
 
-  /** Each order of magnitude as likely as another. */
+  /** Returns a log-uniform random value, so every order of magnitude is equally likely. */
   private static long logarithmic(SimRandom random, long least, long most) {
     double power = random.nextDouble() * Math.log((double) most / least);
     return Math.clamp((long) (least * Math.exp(power)), least, most);

@@ -14,17 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Paxos as the simulator runs it: a configuration for each seed, and the rules of its ballots. */
+/** Sets up Paxos for the simulator, with a configuration per seed and invariant checks. */
 public final class PaxosWorlds {
   /**
-   * What is decided is not always in the logs of a quorum: an acceptor may have it ahead of its
-   * log. {@link BallotRules} watch the votes instead.
+   * A decided entry need not be in a quorum of logs, because an acceptor may hold it after a gap in
+   * its hard state. {@link BallotRules} checks the votes instead.
    */
   private static final Traits TRAITS = new Traits(false, true, false, true, true);
 
   private PaxosWorlds() {}
 
-  /** Paxos with options drawn from the seed. */
+  /** Returns a backend with random settings derived from the seed. */
   public static SimBackend swarm() {
     return new SimBackend(
         "paxos",
@@ -56,7 +56,7 @@ public final class PaxosWorlds {
     return rules;
   }
 
-  /** Paxos with this configuration. */
+  /** Returns a backend with the given settings. */
   public static SimBackend with(PaxosConfig config) {
     return new SimBackend(
         "paxos",

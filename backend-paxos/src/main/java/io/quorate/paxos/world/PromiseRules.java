@@ -42,7 +42,7 @@ final class PromiseRules implements ProtocolInvariant {
   /** The fewest promises that any committed configuration needs; 0 while none is committed. */
   private int promisesMin;
 
-  /** Creates the check for a group in which so many acceptors decide; 0: a majority. */
+  /** Creates the check for the given phase 2 quorum size, where 0 means a majority. */
   PromiseRules(int acceptQuorum) {
     this.acceptQuorum = acceptQuorum;
   }
@@ -69,7 +69,10 @@ final class PromiseRules implements ProtocolInvariant {
     }
   }
 
-  /** Reads the disk, because an older answer may leave together with a promise, and after it. */
+  /**
+   * Compares with the durable ballot, because one write may release a promise and then an older
+   * reply.
+   */
   @Override
   public void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
