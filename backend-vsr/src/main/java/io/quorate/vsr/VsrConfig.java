@@ -7,25 +7,25 @@ import io.quorate.core.quorum.Quiescence;
 import java.time.Duration;
 
 /**
- * What an operator can set about the VSR backend. Keys in messages are those of the configuration
- * file, below {@code quorate.vsr}.
+ * Settings of the VSR backend. Validation errors name the configuration keys under {@code
+ * quorate.vsr}.
  */
 public record VsrConfig(
     Timing timing, Safeguards safeguards, Pipeline pipeline, Snapshots snapshots) {
   private static final SettingChecks CHECK = new SettingChecks("quorate.vsr");
 
   /**
-   * When what is due.
+   * Timeouts and intervals.
    *
-   * @param viewChangeTimeout a replica that heard no primary for a time between half of this and
-   *     all of it, drawn anew each time, asks for a view change
-   * @param patienceMax what that grows to, at most, where primaries are heard late
-   * @param heartbeatInterval a primary is heard at least this often; at most a sixth of the {@code
+   * @param viewChangeTimeout the time without contact with the primary before a replica votes for a
+   *     view change; each timeout is chosen randomly between half this value and the full value
+   * @param patienceMax the limit to which {@code viewChangeTimeout} grows when heartbeats arrive
+   *     late
+   * @param heartbeatInterval the time between heartbeats; at most a sixth of {@code
    *     viewChangeTimeout}
-   * @param diskStallTimeout a primary whose oldest write is not durable after this time lets others
-   *     take over
-   * @param rest how much later a primary is heard once its group has nothing to do, see {@link
-   *     Quiescence}; 0: never
+   * @param diskStallTimeout how long a write may take before the primary steps down
+   * @param rest the extra delay between heartbeats while the group is idle, or 0 for none; see
+   *     {@link Quiescence}
    */
   public record Timing(
       Duration viewChangeTimeout,
@@ -33,7 +33,7 @@ public record VsrConfig(
       Duration heartbeatInterval,
       Duration diskStallTimeout,
       Duration rest) {
-    /** Refuses what could never work. */
+    /** Validates that the durations are in range and consistent with each other. */
     public Timing {
       CHECK.positive(heartbeatInterval, "heartbeat-interval");
       CHECK.positive(viewChangeTimeout, "view-change-timeout");
@@ -46,7 +46,7 @@ public record VsrConfig(
       CHECK.upTo(rest, Quiescence.LONGEST, "rest");
     }
 
-    /** Of a group that never rests. */
+    /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
     public Timing(
         Duration viewChangeTimeout,
         Duration patienceMax,
@@ -55,38 +55,48 @@ public record VsrConfig(
       this(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, Quiescence.NONE);
     }
 
-    /** The same with another pause of groups that have nothing to do. */
+    /** Returns a copy with the given extra delay between the heartbeats of an idle group. */
     public Timing withRest(Duration pause) {
       return new Timing(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, pause);
     }
 
-    /** With a timeout that grows to 3 s, unless it is that long already. */
+    /** Creates timing settings whose timeout can grow to 3 s, unless it is already that long. */
     public Timing(
         Duration viewChangeTimeout, Duration heartbeatInterval, Duration diskStallTimeout) {
       this(viewChangeTimeout, patienceMax(viewChangeTimeout), heartbeatInterval, diskStallTimeout);
     }
 
-    /** What the timeout may grow to if nothing is said about it: 3 s, or what it is. */
+    /**
+     * Returns the default limit of the adaptive timeout: 3 s, or the given timeout if that is
+     * longer.
+     */
     public static Duration patienceMax(Duration viewChangeTimeout) {
       Duration usual = Duration.ofSeconds(3);
       return viewChangeTimeout.compareTo(usual) > 0 ? viewChangeTimeout : usual;
     }
 
-    /** 300 ms, 50 ms, 2 s. */
+    /**
+     * Returns the defaults: a view-change timeout of 300 ms that can grow to 3 s, a heartbeat every
+     * 50 ms, and a disk stall timeout of 2 s.
+     */
     public static Timing defaults() {
       return new Timing(Duration.ofMillis(300), Duration.ofMillis(50), Duration.ofSeconds(2));
     }
   }
 
   /**
-   * What keeps reads and time honest, and how many replicas decide.
+   * Settings for lease reads, clocks and quorum sizes.
    *
-   * @param leaseReads serve {@code LEASE} reads without asking the group; relies on clocks that run
-   *     at nearly the same rate
-   * @param clockDriftMax by what fraction two clocks of the group may run apart; shortens the lease
-   * @param clockToleranceMax by how much wall clocks may differ and still count as one
-   * @param replicationQuorum so many must have an op durably before it is committed; 0: a majority
-   * @param viewChangeQuorum so many must take part in a view change; 0: as few as are enough
+   * @param leaseReads whether to serve {@code LEASE} reads without contacting a quorum; requires
+   *     clocks that run at nearly the same rate
+   * @param clockDriftMax the maximum difference in rate between two clocks, as a fraction; the
+   *     lease is shortened by this fraction
+   * @param clockToleranceMax the error allowed for each wall clock, in either direction, when
+   *     deciding whether clocks agree
+   * @param replicationQuorum the number of replicas that must persist an op before it is committed,
+   *     or 0 for a majority
+   * @param viewChangeQuorum the number of replicas that must take part in a view change, or 0 for
+   *     the smallest safe number
    */
   public record Safeguards(
       boolean leaseReads,
@@ -94,7 +104,7 @@ public record VsrConfig(
       Duration clockToleranceMax,
       int replicationQuorum,
       int viewChangeQuorum) {
-    /** Refuses a drift that leaves no lease. */
+    /** Validates the clock drift, the clock tolerance and the quorum sizes. */
     public Safeguards {
       CHECK.clockDrift(clockDriftMax);
       CHECK.positive(clockToleranceMax, "clock-tolerance");
@@ -102,22 +112,26 @@ public record VsrConfig(
       CHECK.atLeast(viewChangeQuorum, 0, "view-change-quorum");
     }
 
-    /** Leases off with a drift of 1 %, clocks within 500 ms, majorities. */
+    /**
+     * Returns the defaults: lease reads off, 1% clock drift, a clock tolerance of 500 ms, and
+     * majority quorums.
+     */
     public static Safeguards defaults() {
       return new Safeguards(false, 0.01, Duration.ofMillis(500), 0, 0);
     }
   }
 
   /**
-   * How much may be on its way.
+   * Flow control and memory limits for replication.
    *
-   * @param prepareBytesMax ops in one answer to a replica that lags; a larger op goes alone
-   * @param aheadBytesMax ops that a backup keeps while it waits for those before them
-   * @param batchesInFlightMax uncommitted ops of a primary
-   * @param uncommittedBytesMax uncommitted bytes of a primary
-   * @param logWindowBytes how much of the end of the log stays in memory; what is older is read
-   *     from the disk again for whoever lags. More is slower: entries that outlive a young
-   *     collection are copied by it, and no longer in the processor's cache when they are let go
+   * @param prepareBytesMax the maximum size of the ops in one reply to a lagging replica; a larger
+   *     op is sent alone
+   * @param aheadBytesMax the maximum size of the out-of-order ops that a backup buffers
+   * @param batchesInFlightMax the maximum number of uncommitted ops on the primary
+   * @param uncommittedBytesMax the maximum number of uncommitted bytes on the primary
+   * @param logWindowBytes the size of the log tail kept in memory; older entries are read from disk
+   *     for lagging replicas. A larger window is slower: the garbage collector copies entries that
+   *     survive a young collection, and they have left the CPU cache by the time they are evicted
    */
   public record Pipeline(
       int prepareBytesMax,
@@ -125,7 +139,7 @@ public record VsrConfig(
       int batchesInFlightMax,
       long uncommittedBytesMax,
       long logWindowBytes) {
-    /** Refuses bounds that would stop all progress. */
+    /** Validates that the limits are in range. */
     public Pipeline {
       CHECK.atLeast(prepareBytesMax, 1, "prepare-size-max");
       CHECK.atLeast(aheadBytesMax, 0, "ahead-bytes-max");
@@ -134,70 +148,74 @@ public record VsrConfig(
       CHECK.atLeast(logWindowBytes, 1, "log-window");
     }
 
-    /** 1 MiB an answer, 16 MiB ahead, 32 ops, 16 MiB, 4 MiB. */
+    /**
+     * Returns the defaults: 1 MiB per reply, 16 MiB out of order, 32 ops and 16 MiB uncommitted,
+     * and a 4 MiB log window.
+     */
     public static Pipeline defaults() {
       return new Pipeline(1 << 20, 16L << 20, 32, 16L << 20, 4L << 20);
     }
   }
 
   /**
-   * How snapshots travel, and how much log is kept behind them.
+   * Settings for snapshot transfer and log retention.
    *
-   * @param chunkBytes of a snapshot in one message
-   * @param retainSlots of log kept behind the last checkpoint of a quorum
+   * @param chunkBytes the maximum number of snapshot bytes in one message
+   * @param retainSlots the number of ops kept before the latest checkpoint of a quorum
    */
   public record Snapshots(int chunkBytes, long retainSlots) {
-    /** Refuses bounds that make no sense. */
+    /** Validates that the limits are in range. */
     public Snapshots {
       CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
       CHECK.atLeast(retainSlots, 0, "retain-slots");
     }
 
-    /** 1 MiB, 1024 slots. */
+    /** Returns the defaults: 1 MiB chunks, and retention of 1024 slots. */
     public static Snapshots defaults() {
       return new Snapshots(1 << 20, 1024);
     }
   }
 
-  /** What holds when nothing is set. */
+  /** Returns the default settings. */
   public static VsrConfig defaults() {
     return new VsrConfig(
         Timing.defaults(), Safeguards.defaults(), Pipeline.defaults(), Snapshots.defaults());
   }
 
-  /** The same with another timing. */
+  /** Returns a copy with the given timing settings. */
   public VsrConfig with(Timing other) {
     return new VsrConfig(other, safeguards, pipeline, snapshots);
   }
 
-  /** The same with other safeguards. */
+  /** Returns a copy with the given safeguards. */
   public VsrConfig with(Safeguards other) {
     return new VsrConfig(timing, other, pipeline, snapshots);
   }
 
-  /** The same with another pipeline. */
+  /** Returns a copy with the given pipeline limits. */
   public VsrConfig with(Pipeline other) {
     return new VsrConfig(timing, safeguards, other, snapshots);
   }
 
-  /** The same with another way of keeping snapshots. */
+  /** Returns a copy with the given snapshot settings. */
   public VsrConfig with(Snapshots other) {
     return new VsrConfig(timing, safeguards, pipeline, other);
   }
 
-  /** Shortest time without a word of the primary after which a replica votes for a change. */
+  /** Returns the lower bound of the randomized view-change timeout. */
   public long patienceMinNanos() {
     return timing.viewChangeTimeout.toNanos() / 2;
   }
 
-  /** By then every replica that heard nothing of the primary asks for a change. */
+  /** Returns the upper bound of the randomized view-change timeout, before any adaptive growth. */
   public long patienceMaxNanos() {
     return timing.viewChangeTimeout.toNanos();
   }
 
   /**
-   * How long a lease lasts from the moment its sign of life left: backups vote for no other view
-   * for the shortest patience by their clocks, so the primary must count less by its own.
+   * Returns the lease duration, measured from when a heartbeat is sent. Backups do not vote for
+   * another view for half the view-change timeout on their own clocks, so the primary subtracts the
+   * maximum clock drift.
    */
   public long leaseNanos() {
     return (long) (patienceMinNanos() * (1 - safeguards.clockDriftMax));

@@ -24,12 +24,12 @@ import java.time.Duration;
  * Reads the section {@code quorate.vsr}:
  *
  * <pre>
- * view-change-timeout = 300 ms       a replica waits between half of it and all of it
+ * view-change-timeout = 300 ms       randomized between half and the full value
  * heartbeat-interval = 50 ms
  * disk-stall-timeout = 2 s
- * rest = 0 s                         how much later a primary of an idle group is heard; 0: never
+ * rest = 0 s                         extra heartbeat delay while idle; 0: none
  * replication-quorum = 0             0: a majority
- * view-change-quorum = 0             0: as few as are enough; with the other one, more than all
+ * view-change-quorum = 0             0: smallest safe size; the quorums must intersect
  * lease-reads = false
  * clock-drift-max-permille = 10
  * clock-tolerance = 500 ms
@@ -58,7 +58,7 @@ public final class VsrPlugin implements BackendPlugin {
   }
 
   static VsrConfig read(ConfigSection section) {
-    // Read in full before anything is refused, so that all wrong values are told at once.
+    // Read all settings before validating, so that invalid values are reported together.
     Safeguards byDefault = Safeguards.defaults();
     boolean leases = section.clusterWide().flag("lease-reads", byDefault.leaseReads());
     ConfigSection shared = leaseTiming(section, leases);

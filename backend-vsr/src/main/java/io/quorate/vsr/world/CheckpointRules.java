@@ -14,8 +14,8 @@ import io.quorate.sim.oracle.ProtocolInvariant;
 import java.util.HashSet;
 
 /**
- * Every snapshot that a replica takes is of an op at which the log asks all for one. For worlds in
- * which no operator asks for one elsewhere.
+ * Checks that replicas take snapshots only at ops with a checkpoint command. Use it only in
+ * simulations where no operator requests additional snapshots.
  */
 public final class CheckpointRules implements ProtocolInvariant {
   private final HashSet<Long> asked = new HashSet<>();

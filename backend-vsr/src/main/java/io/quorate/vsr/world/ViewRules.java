@@ -26,14 +26,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holds between the messages of all replicas, whatever crashed in between: an op is prepared
- * once in a view, and by one primary; whoever has spoken in a view promises nothing in an earlier
- * one; what was acknowledged in a view is in every log that is offered for a later one.
+ * Checks the VSR invariants on the messages of all replicas, even across crashes.
+ *
+ * <ul>
+ *   <li>A view has one primary, which prepares one entry per op-number.
+ *   <li>A replica that has taken part in a view makes no promise in an earlier one.
+ *   <li>A DoViewChange reports a log at least as recent as any that its sender has acknowledged.
+ * </ul>
  */
 public final class ViewRules implements ProtocolInvariant {
   private record Place(long view, long op) {}
 
-  /** Messages of one sync leave receiver by receiver, so their order counts for each of them. */
+  /** A directed link. Messages released by one fsync are ordered only per receiver. */
   private record Way(NodeId from, NodeId to) {}
 
   private final Map<Place, ChainHash> prepared = new HashMap<>();
@@ -73,7 +77,7 @@ public final class ViewRules implements ProtocolInvariant {
     }
   }
 
-  /** What it says of views, it would know after a crash. Rule: Promise only what is durable. */
+  /** Checks that the views in a message are durable. Rule: Promise only what is durable. */
   @Override
   public void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
@@ -89,7 +93,7 @@ public final class ViewRules implements ProtocolInvariant {
     }
   }
 
-  /** Nobody stands for election here. */
+  /** Describes the candidate role as a view change, because VSR has no candidates. */
   @Override
   public String describe(RoleChange change) {
     return change.toString().replaceFirst("^CANDIDATE", "VIEW CHANGE");
@@ -125,20 +129,20 @@ public final class ViewRules implements ProtocolInvariant {
     promise(node, to, view);
   }
 
-  /** The sender has installed the log of this view. */
+  /** Records that the sender has installed the log of this view. */
   private void promise(NodeId from, NodeId to, long view) {
     speak(from, to, view);
     normalViews.computeIfAbsent(from, node -> new TreeSet<>()).add(view);
   }
 
-  /** Never in a view lower than one in which it has spoken. */
+  /** Checks that the view-number never decreases on a link. */
   private void speak(NodeId from, NodeId to, long view) {
     long latest = views.getOrDefault(new Way(from, to), 0L);
     Check.that(latest <= view, "%s speaks in view " + view + " after %s", from, latest);
     views.put(new Way(from, to), view);
   }
 
-  /** An offered log is not older than one of which the replica has acknowledged a part. */
+  /** Checks that the reported log is not older than one in which the sender acknowledged ops. */
   private void offer(NodeId from, NodeId to, DoViewChange change) {
     speak(from, to, change.view());
     Long normal = normalViews.computeIfAbsent(from, node -> new TreeSet<>()).lower(change.view());
@@ -149,7 +153,7 @@ public final class ViewRules implements ProtocolInvariant {
         "" + normal);
   }
 
-  /** A view has one log, which only grows. */
+  /** Checks that a view has a single, append-only log. */
   private void log(StartView start) {
     LogShape before = logs.put(start.view(), start.log());
     if (before != null) {

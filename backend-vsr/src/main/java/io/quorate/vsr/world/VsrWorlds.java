@@ -9,11 +9,11 @@ import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.backend.VsrBackend;
 import java.util.List;
 
-/** VSR as the simulator runs it: a configuration for each seed, and the rules of its views. */
+/** Sets up VSR for the simulator, with a configuration per seed and invariant checks. */
 public final class VsrWorlds {
   private VsrWorlds() {}
 
-  /** VSR with options drawn from the seed. */
+  /** Returns a backend with random settings derived from the seed. */
   public static SimBackend swarm() {
     return new SimBackend(
         "vsr",
@@ -27,7 +27,7 @@ public final class VsrWorlds {
         () -> List.of(new ViewRules()));
   }
 
-  /** VSR with options drawn from the seed, but for the quorums. */
+  /** Returns a backend with the given quorum sizes and otherwise random settings. */
   public static SimBackend swarm(int replicationQuorum, int viewChangeQuorum) {
     return new SimBackend(
         "vsr",
@@ -57,7 +57,7 @@ public final class VsrWorlds {
             viewChange));
   }
 
-  /** VSR with this configuration. */
+  /** Returns a backend with the given settings. */
   public static SimBackend with(VsrConfig config) {
     return new SimBackend(
         "vsr",

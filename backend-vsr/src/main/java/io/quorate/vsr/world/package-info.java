@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: VSR as the simulator runs it, for its tests and for {@code ./quorate sim} alike: a
- * configuration for each seed, and the rules that only those check who know its messages.
+ * Internal: Simulator support for VSR, used by its tests and by {@code ./quorate sim}. It provides
+ * a configuration per seed and the protocol-specific invariant checks.
  *
- * <p>Needs {@code quorate-testkit}, which users of the backend do not get: nothing outside of this
- * package refers to it.
+ * <p>This package needs {@code quorate-testkit}, which is not a transitive dependency of the
+ * backend, so the rest of the backend must not refer to it.
  *
  * <p>Starting point: {@link io.quorate.vsr.world.VsrWorlds}.
  */
