@@ -28,10 +28,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one replica, and how many of them are durable and committed. Changes are gathered
- * and become one write at {@link #flush}, with the protocol's hard state; it also holds the
- * messages back that promise something about them. When entries may go, the protocol knows.
- *
+ * The log of one replica, with its durable and commit positions. {@link #flush} combines the
+ * buffered changes and the protocol's hard state into one write, and holds back dependent messages
+ * until that write is durable. The protocol decides when to truncate or compact.
  * <p>Invariants: base ≤ commit ≤ last; durable ≤ last; commit never decreases.
  */
 public final class EntryLog {
@@ -49,24 +48,26 @@ public final class EntryLog {
   private long committedBefore;
   private long durable;
 
-  // What the current step has changed so far.
+  // Changes buffered in the current step.
   private long truncateFrom;
   private @Nullable LogBase newBase;
   private List<Entry> appended = new ArrayList<>();
   private List<Outgoing> releases = new ArrayList<>();
 
   /**
-   * An empty log.
-   *
-   * @param founders members until the log or a snapshot says otherwise
-   * @param windowBytesMax how much of its end to hold in memory
+   * Creates an empty log.
+   * @param founders the initial members, used until the log or a snapshot has a configuration
+   * @param windowBytesMax how many bytes of the tail to keep in memory
    */
   public EntryLog(Configuration founders, long windowBytesMax) {
     this.tail = new LogTail(LogBase.EMPTY, windowBytesMax);
     this.configurations = new ConfigurationHistory(founders);
   }
 
-  /** Takes up what the disk holds, and mends what a crash between two writes left behind. */
+  /**
+   * Restores the state from disk, and reconciles the log with the snapshot in case of a crash
+   * between their writes.
+   */
   public void restore(DurableState state) {
     base = state.base();
     epochs.restore(state);
@@ -96,62 +97,86 @@ public final class EntryLog {
     committedBefore = 0;
   }
 
-  /** The recent end of the log. */
+  /**
+   * Returns the in-memory tail of the log.
+   */
   public LogView window() {
     return tail;
   }
 
-  /** What stands before the first entry. */
+  /**
+   * Returns the position before the first entry.
+   */
   public LogBase base() {
     return base;
   }
 
-  /** Last slot, or the base's when there is no entry. */
+  /**
+   * Returns the last slot, or the base's slot if there is no entry.
+   */
   public long last() {
     return epochs.lastSlot();
   }
 
-  /** Epoch of the last slot. */
+  /**
+   * Returns the epoch of the last slot.
+   */
   public long lastEpoch() {
     return epochs.lastEpoch();
   }
 
-  /** Index of the command that the next entry begins with. */
+  /**
+   * Returns the index of the next entry's first command.
+   */
   public long nextIndex() {
     return lastIndex + 1;
   }
 
-  /** Earliest consensus time of the next entry. */
+  /**
+   * Returns the earliest consensus time of the next entry.
+   */
   public long timeFloorNanos() {
     return timeFloorNanos;
   }
 
-  /** Chain hash of the last slot. */
+  /**
+   * Returns the chain hash of the last slot.
+   */
   public ChainHash lastHash() {
     return tail.lastHash();
   }
 
-  /** Whether the log, or its base, has this slot. */
+  /**
+   * Returns true if the log or its base has the slot.
+   */
   public boolean has(long slot) {
     return epochs.has(slot);
   }
 
-  /** Whether the log, or its base, has an entry of this epoch at this slot. */
+  /**
+   * Returns true if the log or its base has an entry of this epoch at the slot.
+   */
   public boolean matches(long slot, long epochThere) {
     return epochs.has(slot) && epochs.epochAt(slot) == epochThere;
   }
 
-  /** Epoch of a slot that {@link #has} confirms. */
+  /**
+   * Returns the epoch of a slot for which {@link #has} is true.
+   */
   public long epochAt(long slot) {
     return epochs.epochAt(slot);
   }
 
-  /** First slot from which on all entries up to this one are of its epoch. */
+  /**
+   * Returns the first slot of the run of same-epoch entries that contains this slot.
+   */
   public long firstSlotOfRun(long slot) {
     return epochs.firstSlotOfRun(slot);
   }
 
-  /** Chain hash of a slot, or null when it is not at hand. */
+  /**
+   * Returns the chain hash of a slot, or null if it is not in memory.
+   */
   public @Nullable ChainHash hashAt(long slot) {
     if (slot == base.slot()) {
       return base.hash();
@@ -171,36 +196,44 @@ public final class EntryLog {
     return damaged == null ? null : damaged.hash();
   }
 
-  /** The members in this log, committed or not. */
+  /**
+   * Returns the configurations in this log, committed or not.
+   */
   public ConfigurationHistory configurations() {
     return configurations;
   }
 
   /**
-   * Last slot up to which this replica's copy counts for a commit: it is durable here, and nothing
-   * up to it that is not known to be committed is damaged.
+   * Returns the last slot up to which this replica counts towards a commit quorum. Every entry up
+   * to it is durable, and is either intact or known to be committed.
    */
   public long durable() {
     return Math.min(durable, soundThrough());
   }
 
-  /** Slot before the first damaged entry that is not known to be committed. */
+  /**
+   * Returns the slot before the first damaged entry that is not known to be committed.
+   */
   public long soundThrough() {
     return faulty().firstFrom(everCommitted() + 1) - 1;
   }
 
-  /** Last slot that was durably written here, damaged by now or not. */
+  /**
+   * Returns the last slot that was written durably, even if it is damaged now.
+   */
   public long written() {
     return durable;
   }
 
-  /** Entries that are damaged here. */
+  /**
+   * Returns the entries that are damaged on this disk.
+   */
   public FaultySlots faulty() {
     return repairs.faulty();
   }
 
   /**
-   * Whether the log names members that could not be read since the start, and are not mended yet.
+   * Returns true if a configuration entry was unreadable at startup and is not yet repaired.
    */
   public boolean membersUnread() {
     return membersUnreadThrough(last());
@@ -213,7 +246,10 @@ public final class EntryLog {
             .anyMatch(slot -> configurations.at(slot.slot()).slot() < slot.slot());
   }
 
-  /** Notes damage; what memory still has is put back at once. What is no longer so is ignored. */
+  /**
+   * Records a damaged entry, and repairs it immediately if it is still in memory. Ignores outdated
+   * reports.
+   */
   public void markFaulty(FaultySlot slot) {
     long at = slot.slot();
     boolean ours = at > base.slot() && at <= durable && matches(at, slot.epoch());
@@ -232,7 +268,9 @@ public final class EntryLog {
     }
   }
 
-  /** Puts an entry back; false if it is not what was damaged. */
+  /**
+   * Replaces a damaged entry. Returns false if this is not the entry that was damaged.
+   */
   public boolean repair(Entry entry) {
     boolean wasDamaged = repairs.putBack(entry);
     if (wasDamaged && entry.kind() == EntryKind.CONFIGURATION) {
@@ -241,14 +279,16 @@ public final class EntryLog {
     return wasDamaged;
   }
 
-  /** Last slot known to be committed. */
+  /**
+   * Returns the last slot known to be committed.
+   */
   public long commit() {
     return commit;
   }
 
   /**
-   * Last slot that is known to be committed, by what this run has heard or by what an earlier one
-   * had. Rule: Remember what is committed.
+   * Returns the last slot known to be committed, including commits recorded before a restart. Rule:
+   * Remember what is committed.
    */
   public long everCommitted() {
     return Math.max(commit, committedBefore);
@@ -260,7 +300,9 @@ public final class EntryLog {
     commit = slot;
   }
 
-  /** Appends an entry behind the last one. */
+  /**
+   * Appends an entry.
+   */
   public void append(Entry entry) {
     tail.append(entry);
     epochs.append(entry.slot(), entry.epoch());
@@ -273,9 +315,9 @@ public final class EntryLog {
   }
 
   /**
-   * Forgets {@code slot} and all after it; an entry for {@code slot} must follow in the same step.
-   *
-   * @param hashBefore chain hash of the slot before
+   * Removes {@code slot} and all later entries. The caller must append an entry at {@code slot} in
+   * the same step.
+   * @param hashBefore the chain hash of the previous slot
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
     Check.that(
@@ -292,7 +334,9 @@ public final class EntryLog {
     truncateFrom = slot;
   }
 
-  /** Forgets all behind this end. */
+  /**
+   * Removes all entries after the given head.
+   */
   public void endAt(LogHead end) {
     truncateFrom(end.slot() + 1, end.hash());
     lastIndex = end.nextIndex() - 1;
@@ -300,8 +344,8 @@ public final class EntryLog {
   }
 
   /**
-   * Drops the entries that a snapshot covers. If one of them named the members and could not be
-   * read, the snapshot tells them. Rule: Take the members from what replaces their entry.
+   * Drops the entries that a snapshot covers. If one is an unreadable configuration, the snapshot's
+   * configuration replaces it. Rule: Take the members from what replaces their entry.
    */
   public void compactThrough(SnapshotRef snapshot) {
     if (membersUnreadThrough(snapshot.slot())) {
@@ -323,10 +367,9 @@ public final class EntryLog {
   }
 
   /**
-   * Lets the log begin behind a complete snapshot: keeps all entries if it has the snapshot's last
-   * one, else forgets them.
-   *
-   * @return whether they are kept
+   * Continues the log from a complete snapshot. Keeps all entries if the log contains the
+   * snapshot's last entry, and otherwise discards them.
+   * @return true if the entries were kept
    */
   public boolean beginBehind(SnapshotRef snapshot) {
     if (matches(snapshot.slot(), snapshot.epoch())) {
@@ -363,16 +406,17 @@ public final class EntryLog {
     releases.add(message);
   }
 
-  /** Whether this step has changed any entry so far. */
+  /**
+   * Returns true if this step has changed any entry.
+   */
   public boolean changed() {
     return truncateFrom != 0 || newBase != null || !appended.isEmpty() || repairs.pending();
   }
 
   /**
-   * Writes what changed and the messages that wait for it; and else, when the disk has nothing to
-   * do, what was committed since the last write.
-   *
-   * @param hardState what the protocol has to remember beside the log; null if that is unchanged
+   * Writes the buffered changes, together with the messages that wait for them. If there are none
+   * and the disk is idle, writes the commit marker when it is due.
+   * @param hardState the protocol's hard state, or null if it is unchanged
    */
   public void flush(byte @Nullable [] hardState, Now now, Effects out) {
     boolean note = writes.noteIsDue(commit, now.monotonicNanos());
@@ -404,9 +448,8 @@ public final class EntryLog {
   }
 
   /**
-   * All writes up to {@code token} are durable.
-   *
-   * @return whether any of them has put damaged entries back
+   * Records that all writes up to {@code token} are durable.
+   * @return true if one of them repaired an entry
    */
   public boolean persisted(long token) {
     long reached = writes.done(token);
@@ -415,22 +458,31 @@ public final class EntryLog {
     return faulty().persisted(token);
   }
 
-  /** Whether the hard state that was written last is durable. */
+  /**
+   * Returns true if the most recently written hard state is durable.
+   */
   public boolean hardStateDurable() {
     return writes.hardStateDurable();
   }
 
-  /** Whether nothing is on its way to the disk. */
+  /**
+   * Returns true if no write is in flight.
+   */
   public boolean idle() {
     return writes.idle();
   }
 
-  /** Monotonic time at which the oldest unfinished write began; {@link Long#MAX_VALUE} if none. */
+  /**
+   * Returns the monotonic start time of the oldest write in flight, or {@link Long#MAX_VALUE} if
+   * there is none.
+   */
   public long oldestWriteNanos() {
     return writes.oldestNanos();
   }
 
-  /** Shrinks the window in memory; what is not durable or not committed stays. */
+  /**
+   * Shrinks the in-memory window. Entries stay until they are durable and committed.
+   */
   public void evict() {
     tail.evict(Math.min(durable, commit));
   }

@@ -5,23 +5,22 @@ package io.quorate.core.port;
 import io.quorate.core.protocol.Now;
 
 /**
- * A piece of work with a state of its own that is never run by two threads at once: a thread turns
- * it in production, the event queue in the simulator.
+ * A stateful task that runs in turns, never on two threads at once. Threads drive it in production,
+ * and the event queue drives it in the simulator.
  */
 public interface Actor {
 
   /**
-   * Fixes what the next turn works on. Called right before the clock is read for that turn: a
-   * process may be stopped at any instruction, and what arrived after the reading must not be taken
-   * for older than it is. What comes later asks for a turn of its own.
+   * Collects the inputs of the next turn. Called just before the clock is read for that turn. The
+   * process can be paused at any instruction, so an input collected after the clock reading could
+   * appear older than it is. Later inputs must trigger another turn.
    */
   default void gather() {}
 
   /**
-   * Does a bounded portion of the work that waits.
-   *
-   * @return monotonic time at which it wants a turn although nobody wakes it: {@code
-   *     now.monotonicNanos()} or less when work is left, {@link Long#MAX_VALUE} when nothing waits
+   * Performs a bounded amount of pending work.
+   * @return the monotonic time at which to run again without being woken: at most {@code
+   * now.monotonicNanos()} if work remains, or {@link Long#MAX_VALUE} if the actor is idle
    */
   long turn(Now now);
 }

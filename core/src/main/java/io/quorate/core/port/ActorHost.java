@@ -4,31 +4,38 @@ package io.quorate.core.port;
 
 import java.time.Duration;
 
-/** Gives actors their turns. The only creator of threads beside the adapters. */
+/**
+ * Schedules actors. Apart from the adapters, only the host creates threads.
+ */
 public interface ActorHost {
 
-  /** Runs an actor from now on. */
+  /**
+   * Controls a running actor.
+   */
   interface Handle extends AutoCloseable {
-    /** Asks for a turn soon; from any thread, cheap when one is already due. */
+    /**
+     * Requests a turn. Thread-safe, and cheap if a turn is already pending.
+     */
     void wake();
 
     /**
-     * As {@link #wake}, but the calling thread may give the turn itself, at once: where the next
-     * step is on this thread there is no other to wait for. For threads that were about to wait,
-     * hold no lock, and may be kept for as long as a turn takes.
+     * Like {@link #wake}, but may run the turn on the calling thread to avoid a thread handoff.
+     * Call it only from a thread that is about to wait, holds no lock and can afford the duration
+     * of a turn.
      */
     default void wakeHere() {
       wake();
     }
 
-    /** Ends the turns; returns when the last one is over. */
+    /**
+     * Stops the actor and waits for its current turn to finish.
+     */
     @Override
     void close();
 
     /**
-     * Ends the turns, and waits for the last one for a limited time.
-     *
-     * @return false if that turn is still running
+     * Stops the actor and waits up to the timeout for its current turn to finish.
+     * @return false if the turn is still running
      */
     default boolean close(Duration timeout) {
       close();
@@ -36,16 +43,19 @@ public interface ActorHost {
     }
   }
 
-  /** What to do when a turn throws: the actor gets no further turn. */
+  /**
+   * Handles an exception thrown by a turn. The actor does not run again.
+   */
   interface FailureHandler {
-    /** Called on the thread that gave the turn. */
+    /**
+     * Called on the thread that ran the turn.
+     */
     void onFailure(Throwable failure);
   }
 
   /**
-   * Begins to give turns to an actor.
-   *
-   * @param name of the thread, for people
+   * Starts running an actor.
+   * @param name the thread name
    */
   Handle host(String name, Actor actor, FailureHandler onFailure);
 }

@@ -10,21 +10,25 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import java.util.List;
 
-/** One consensus protocol: makes its cores, and knows its messages as bytes. */
+/**
+ * A consensus protocol. It creates replica cores and provides the codec for their messages.
+ */
 public interface Backend {
 
-  /** Name in the configuration, such as {@code raft}. */
+  /**
+   * Returns the name used in the configuration, such as {@code raft}.
+   */
   String name();
 
   /**
-   * What a protocol needs of the runtime around its cores.
-   *
-   * @param objects whether they keep their log in an object store
-   * @param batchBytesMax largest slab that suits it; 0: the runtime's own
-   * @param batchCommandsMax most commands in a slab that suit it; 0: the runtime's own
-   * @param snapshotEverySlots slots of log between two snapshots at most, however small they are
-   * @param checkpointsInLog whether all replicas take their snapshots at the same slots, which the
-   *     leader names through the log; otherwise each takes its own when it has applied enough
+   * A protocol's requirements on the runtime.
+   * @param objects whether the log is kept in an object store
+   * @param batchBytesMax the maximum batch size, or 0 for the runtime's limit
+   * @param batchCommandsMax the maximum number of commands per batch, or 0 for the runtime's limit
+   * @param snapshotEverySlots the maximum number of slots between snapshots, regardless of entry
+   * size
+   * @param checkpointsInLog whether all replicas take snapshots at the same slots, which the leader
+   * marks in the log; otherwise each replica decides by how much it has applied
    */
   record Needs(
       boolean objects,
@@ -32,27 +36,35 @@ public interface Backend {
       int batchCommandsMax,
       long snapshotEverySlots,
       boolean checkpointsInLog) {
-    /** Nothing in particular. */
+    /**
+     * No special requirements.
+     */
     public static final Needs NONE = new Needs(false, 0, 0, Long.MAX_VALUE, false);
 
-    /** Checkpoints through the log, and nothing else in particular. */
+    /**
+     * Requires only that checkpoints are marked in the log.
+     */
     public static final Needs CHECKPOINTS = new Needs(false, 0, 0, Long.MAX_VALUE, true);
   }
 
-  /** What the protocol needs of the runtime. */
+  /**
+   * Returns the protocol's requirements on the runtime.
+   */
   default Needs needs() {
     return Needs.NONE;
   }
 
   /**
-   * Whether its cores mend damaged entries from other replicas. If not, a replica whose log has any
-   * does not start, and one that meets any halts.
+   * Returns true if the protocol repairs damaged entries from other replicas. Otherwise a replica
+   * with a damaged entry refuses to start, or halts if it is already running.
    */
   default boolean repairs() {
     return false;
   }
 
-  /** A replica of this protocol cannot recover without its disk; says why, and what to do. */
+  /**
+   * Thrown if the protocol cannot perform the requested recovery.
+   */
   final class CannotRecover extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -64,18 +76,19 @@ public interface Backend {
               + " choose another survivor, or restore a backup");
     }
 
-    /** Says in one sentence why not, and what to do instead. */
+    /**
+     * Creates an exception whose message gives the reason and an alternative.
+     */
     public CannotRecover(String message) {
       super(message);
     }
   }
 
   /**
-   * What a replica must find as its hard state on an empty disk so that it does not pass for a new
-   * one: its disk was lost, and it may have promised what it no longer knows.
-   *
-   * @param members how many the group has
-   * @throws CannotRecover if the protocol has no way back for such a replica
+   * Returns the initial hard state for a replica whose disk was lost. It distinguishes the replica
+   * from a new one, because the replica may have made promises that it no longer remembers.
+   * @param members the number of members in the group
+   * @throws CannotRecover if the protocol cannot recover such a replica
    */
   default byte[] afterLostDisk(int members) throws CannotRecover {
     throw new CannotRecover(
@@ -83,29 +96,27 @@ public interface Backend {
   }
 
   /**
-   * What a replica must find as its hard state on a disk that was made from a backup: its log
-   * begins behind the snapshot there, and goes on in epochs above {@code epoch}.
-   *
-   * @param base the end of what the snapshot includes; the same for all members
-   * @throws CannotRecover if the protocol keeps nothing of the kind on a replica's disk
+   * Returns the initial hard state for a replica restored from a backup. Its log starts after the
+   * backup's snapshot and continues in epochs above {@code epoch}.
+   * @param base the last position that the snapshot covers, which is the same for all members
+   * @throws CannotRecover if the protocol keeps no such state on the replica's disk
    */
   default byte[] afterRestore(LogBase base, long epoch) throws CannotRecover {
     throw new CannotRecover("backend = " + name() + " cannot begin with a backup");
   }
 
   /**
-   * How the log of a replica goes on when all others are given up.
-   *
-   * @param configuration the entry after the last one: from there on it is the only member
-   * @param hardState what it must find with it
+   * The state with which a replica continues after all other members are abandoned.
+   * @param configuration the entry to append, which makes the replica the only member
+   * @param hardState the hard state to write with that entry
    */
   record Alone(Entry configuration, byte[] hardState) {}
 
   /**
-   * Makes a group of one of what a replica has, whatever of it is known to be committed.
-   *
-   * @param found all that is on its disk
-   * @throws CannotRecover if the protocol needs no such thing, or the log is not whole
+   * Turns a surviving replica into a single-member group that keeps the replica's whole log,
+   * committed or not.
+   * @param found the state recovered from the replica's disk
+   * @throws CannotRecover if the protocol needs no forced recovery, or the log is incomplete
    */
   default Alone alone(NodeId self, DurableState found) throws CannotRecover {
     throw new CannotRecover(
@@ -122,18 +133,21 @@ public interface Backend {
   }
 
   /**
-   * The members of the group, ascending, as the log names them.
-   *
-   * @param configuration body of the last configuration entry; empty if there is none
-   * @return empty if that does not say
+   * Returns the members that a configuration entry lists, in ascending order.
+   * @param configuration the body of the last configuration entry, or empty if there is none
+   * @return an empty list if the body does not specify the members
    */
   default List<NodeId> members(byte[] configuration) {
     return List.of();
   }
 
-  /** Makes the core of one replica. */
+  /**
+   * Creates the core of one replica.
+   */
   ReplicaCore core(Seat seat);
 
-  /** The protocol's messages as bytes; safe for use by several threads. */
+  /**
+   * Returns the thread-safe codec for the protocol's messages.
+   */
   MessageCodec codec();
 }

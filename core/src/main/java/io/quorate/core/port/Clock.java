@@ -4,7 +4,9 @@ package io.quorate.core.port;
 
 import io.quorate.core.protocol.Now;
 
-/** Time as the replica's machine has it. */
+/**
+ * The local monotonic clock and wall clock.
+ */
 public interface Clock {
 
   /** Reads both clocks. */

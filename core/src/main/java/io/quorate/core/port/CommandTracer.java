@@ -9,36 +9,36 @@ import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes traces of single commands of sessions. Clients and replicas know a command by the same
- * numbers, so that what is told of it in several processes can be put together, though nothing is
- * sent for that.
- *
- * <p>Called on the threads that do the work, by clients with a session locked: must neither block
- * nor throw.
+ * Traces individual session commands. Clients and replicas identify a command by the same numbers,
+ * so spans from different processes can be correlated without sending a trace context.
+ * <p>Methods run on the threads that process the command, and clients call them with the session
+ * lock held. They must not block or throw.
  */
 public interface CommandTracer {
 
   /**
-   * A command, however often it is sent and wherever it is applied.
-   *
-   * @param nonce what the client drew at random to open the session
-   * @param session its number in the group
-   * @param sequence number of the command in the session
+   * Identifies a command across retries and replicas.
+   * @param nonce the random value with which the client opened the session
+   * @param session the session id
+   * @param sequence the sequence number within the session
    */
   record Command(Nonce nonce, long session, long sequence) {}
 
-  /** Is told once how a call ended, on the thread that brings the answer. */
+  /**
+   * Receives the outcome of a call once, on the thread that delivers the response.
+   */
   interface Ending {
-    /** Exactly one of the two is there. */
+    /**
+     * Reports the outcome. Exactly one argument is non-null.
+     */
     void ended(@Nullable Receipt receipt, @Nullable Throwable failure);
   }
 
   /**
-   * A replica's state machine executed a command. All times are nanoseconds since 1970.
-   *
+   * The execution of a command on one replica. All times are nanoseconds since 1970.
    * @param failed whether the state machine threw
-   * @param beganNanos when its turn at the state machine came
-   * @param led what went before, if this replica took the command as the leader
+   * @param beganNanos when execution started
+   * @param led the batch timings if this replica admitted the command as leader, otherwise null
    */
   record Applied(
       GroupId group,
@@ -52,35 +52,40 @@ public interface CommandTracer {
       @Nullable Led led) {}
 
   /**
-   * The way of a batch on the leader.
-   *
-   * @param takenNanos when its first command came
-   * @param proposedNanos when the protocol took it
+   * The timings of a batch on the leader.
+   * @param takenNanos when its first command arrived
+   * @param proposedNanos when it was proposed
    */
   record Led(long takenNanos, long proposedNanos) {
-    /** A turn reads the clock once, and can propose a batch that was opened after that. */
+    /**
+     * Keeps the times in order. A turn reads the clock once, and may propose a batch opened after
+     * that.
+     */
     public Led {
       proposedNanos = Math.max(takenNanos, proposedNanos);
     }
   }
 
   /**
-   * Whether a command is to be traced. Depends on these numbers alone, so that everybody chooses
-   * the same commands; asked for every command, so it had better create no object.
+   * Returns true if the command is sampled. The result must depend only on the arguments, so that
+   * all processes sample the same commands. Called for every command, so it should not allocate.
    */
   boolean traces(Nonce nonce, long sequence);
 
-  /** What the calling thread is in the midst of, to be given to {@link #submitted}. */
+  /**
+   * Returns the calling thread's trace context, to be passed to {@link #submitted}.
+   */
   Object caller();
 
   /**
-   * A client begins to send a command that is traced.
-   *
-   * @param group null if the client does not know it
-   * @param caller what {@link #caller} said on the thread that submitted the command
+   * Called when a client starts sending a sampled command.
+   * @param group the group, or null if the client does not know it
+   * @param caller the result of {@link #caller} on the submitting thread
    */
   Ending submitted(@Nullable GroupId group, Command command, Object caller);
 
-  /** A replica has executed a command that is traced: once, however often it was sent. */
+  /**
+   * Called after a replica executes a sampled command. Retries cause no further calls.
+   */
   void applied(Applied applied);
 }

@@ -3,23 +3,32 @@
 package io.quorate.core.port;
 
 /**
- * How much room there is for what a replica has to write.
- *
- * @param text one sentence for people: which disk, how much is free, what would mend it; empty
- *     while there is enough
+ * The free space status of a replica's disk.
+ * @param text one sentence that gives the disk, its free space and the fix; empty if there is
+ * enough space
  */
 public record DiskRoom(Level level, String text) {
 
-  /** What may still be written. */
+  /**
+   * Determines which writes are allowed.
+   */
   public enum Level {
-    /** Everything. */
+    /**
+     * All writes are allowed.
+     */
     ENOUGH,
-    /** What frees room, and the little that the group needs to stay one: the rest is reserved. */
+    /**
+     * Only the reserve is left. It is used for writes that free space or keep the group running.
+     */
     SCARCE,
-    /** Only what a replica promises: the reserve itself is nearly gone. */
+    /**
+     * The reserve is almost exhausted. Only hard state, such as votes, may be written.
+     */
     NONE
   }
 
-  /** All is well. */
+  /**
+   * The status of a disk with enough free space.
+   */
   public static final DiskRoom ENOUGH = new DiskRoom(Level.ENOUGH, "");
 }

@@ -7,9 +7,13 @@ import io.quorate.api.effect.EffectOptions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the handlers of effects that a replica was given. Never blocks. */
+/**
+ * Runs a replica's side effect handlers. Its methods never block.
+ */
 public interface EffectHost {
-  /** Of replicas without any. */
+  /**
+   * A host without handlers.
+   */
   EffectHost NONE =
       new EffectHost() {
         @Override
@@ -23,22 +27,34 @@ public interface EffectHost {
         }
       };
 
-  /** Is told how an attempt ended, once, by any thread. */
+  /**
+   * Receives the outcome of an attempt once, on any thread.
+   */
   interface Listener {
-    /** It is done; the answer is a command of the state machine, or null. */
+    /**
+     * Reports success. The answer is a state machine command, or null.
+     */
     void done(byte @Nullable [] answer);
 
-    /** It failed; {@code forGood}: no other attempt is wanted. */
+    /**
+     * Reports a failure. If {@code forGood} is true, the effect must not be retried.
+     */
     void failed(String trouble, boolean forGood);
   }
 
-  /** An attempt under way. */
+  /**
+   * An attempt in progress.
+   */
   interface Running {
-    /** Nobody waits for it any more. */
+    /**
+     * Cancels the attempt because its result is no longer needed.
+     */
     void stop();
   }
 
-  /** The types that have a handler, and how their effects are attempted; always the same. */
+  /**
+   * Returns the options of each effect type that has a handler. The result never changes.
+   */
   Map<String, EffectOptions> types();
 
   /** Begins an attempt. */

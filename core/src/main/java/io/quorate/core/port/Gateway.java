@@ -11,27 +11,37 @@ import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients' door of one replica, in the same process or behind a connection. Never blocks; safe
- * for several threads. Every call is answered exactly once on its sink, possibly before it returns.
+ * The client interface of one replica, local or remote. Methods are thread-safe and never block.
+ * Every call is answered exactly once on its sink, possibly before the call returns.
  */
 public interface Gateway {
 
   /**
-   * Takes answers, each with the tag of its call. Called by threads of the replica or of the
-   * transport; must not block. Answers of one batch come together and end with {@link #flush}.
+   * Receives responses, each with the tag of its call. It runs on replica or transport threads and
+   * must not block. The responses of one batch arrive together, followed by {@link #flush}.
    */
   interface ReplySink {
-    /** The command was applied, or the read was served (epoch 0, index of the state it saw). */
+    /**
+     * Delivers the result of a command or read. For a read, the epoch is 0 and the index is that of
+     * the state that was read.
+     */
     void done(long tag, long index, long epoch, byte[] result);
 
-    /** The call ended without a result. */
+    /**
+     * Reports that the call ended without a result.
+     */
     void refused(long tag, Refusal refusal);
 
-    /** No more answers come for the moment. */
+    /**
+     * Marks the end of a batch of responses.
+     */
     void flush();
   }
 
-  /** Offers one command, see {@link io.quorate.core.log.Slab}; copies the payload. */
+  /**
+   * Submits one command and copies its payload. See {@link io.quorate.core.log.Slab} for the
+   * fields.
+   */
   void submit(
       CommandKind kind,
       long session,
@@ -44,8 +54,8 @@ public interface Gateway {
       long tag);
 
   /**
-   * Offers a command that names a session. A replica of another group than the one that opened the
-   * session refuses it as expired. The default implementation does not check the group.
+   * Submits a session command. If the session was opened in a different group, the replica rejects
+   * it as expired. The default implementation does not check the group.
    */
   default void submit(
       GroupIdentity openedIn,
@@ -61,16 +71,26 @@ public interface Gateway {
     submit(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
   }
 
-  /** Asks the state machine. */
+  /**
+   * Queries the state machine.
+   */
   void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag);
 
-  /** What there is to ask about beside the state machine. The numbers are those of the wire. */
+  /**
+   * The subject of a request that the runtime answers instead of the state machine.
+   */
   enum Subject {
-    /** Effects that are not done; see {@code core.outbox.EffectPage}. */
+    /**
+     * Pending side effects; see {@code core.outbox.EffectPage}.
+     */
     EFFECTS(1),
-    /** What the state machine published; see {@code core.events.EventPage}. */
+    /**
+     * Events published by the state machine; see {@code core.events.EventPage}.
+     */
     EVENTS(2),
-    /** Who belongs to the group; see {@code core.group.GroupView}. */
+    /**
+     * The group's membership; see {@code core.group.GroupView}.
+     */
     MEMBERS(3),
     /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotLoan}. */
     SNAPSHOTS(4),
@@ -83,12 +103,16 @@ public interface Gateway {
       this.number = number;
     }
 
-    /** Number on the wire. */
+    /**
+     * Returns the number that identifies this subject on the wire.
+     */
     public int number() {
       return number;
     }
 
-    /** The subject with this number; null if this release knows none. */
+    /**
+     * Returns the subject with this number, or null if it is unknown to this release.
+     */
     public static @Nullable Subject ofNumber(int number) {
       for (Subject subject : values()) {
         if (subject.number == number) {
@@ -99,15 +123,21 @@ public interface Gateway {
     }
   }
 
-  /** Asks about something else than the state machine. */
+  /**
+   * Sends a request about the given subject.
+   */
   default void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
     sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, "nothing is known here of " + subject));
     sink.flush();
   }
 
-  /** Asks the protocol or the runtime. */
+  /**
+   * Sends an administrative request.
+   */
   void admin(AdminCommand command, ReplySink sink, long tag);
 
-  /** Nothing more is offered for the moment: send what was gathered. */
+  /**
+   * Sends all buffered requests.
+   */
   void flush();
 }

@@ -11,47 +11,57 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable log and hard state of one replica. One thread writes; any thread reads. Blocks; never
- * called from a replica's loop.
+ * The durable log and hard state of one replica. It supports one writer thread and concurrent
+ * readers. Methods block, so the replica loop never calls them.
  */
 public interface LogStore extends AutoCloseable {
 
-  /** The disk failed, or holds what it should not: the replica halts, nothing is retried. */
+  /**
+   * Thrown if the disk fails or holds invalid data. The replica halts without retrying.
+   */
   final class StorageFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Says which file or operation failed, and what would mend it. */
+    /**
+     * Creates an exception whose message gives the failed file or operation, and the fix.
+     */
     public StorageFault(String message) {
       super(message);
     }
 
-    /** Says which file or operation failed, and what would mend it. */
+    /**
+     * Creates an exception whose message gives the failed file or operation, and the fix.
+     */
     public StorageFault(String message, Throwable cause) {
       super(message, cause);
     }
   }
 
   /**
-   * The disk is full, and nothing was written: the same may be tried again once there is room. Also
-   * thrown for snapshots.
+   * Thrown if the disk is too full for a log write or a snapshot. Nothing was written, so the
+   * operation can be retried once there is space.
    */
   final class NoSpace extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Says what could not be written, and what would mend it. */
+    /**
+     * Creates an exception whose message gives the failed write and the fix.
+     */
     public NoSpace(String message) {
       super(message);
     }
 
-    /** Says what could not be written, and what would mend it. */
+    /**
+     * Creates an exception whose message gives the failed write and the fix.
+     */
     public NoSpace(String message, Throwable cause) {
       super(message, cause);
     }
   }
 
   /**
-   * A read met entries that are damaged here, although it is known what they were: others may have
-   * them.
+   * Thrown if a read finds damaged entries whose identity is still known, so that they can be
+   * repaired from peers.
    */
   final class DamagedEntries extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -60,10 +70,9 @@ public interface LogStore extends AutoCloseable {
     private final transient List<FaultySlot> slots;
 
     /**
-     * Says what is damaged, and what an operator would do if nothing repaired it.
-     *
-     * @param before sound entries that precede the damage in the read
-     * @param slots what is damaged, from the first such slot of the read, dense, ascending
+     * Creates an exception whose message gives the damage and the manual fix.
+     * @param before the intact entries that were read before the damage
+     * @param slots consecutive damaged slots, starting with the first one that the read found
      */
     public DamagedEntries(String message, List<Entry> before, List<FaultySlot> slots) {
       super(message);
@@ -71,56 +80,63 @@ public interface LogStore extends AutoCloseable {
       this.slots = slots;
     }
 
-    /** Sound entries that precede the damage, dense from the first slot that was asked for. */
+    /**
+     * Returns the intact entries from the first requested slot up to the damage.
+     */
     public List<Entry> before() {
       return before;
     }
 
-    /** Damaged entries, dense, ascending; never empty. */
+    /**
+     * Returns one or more consecutive damaged slots, in ascending order.
+     */
     public List<FaultySlot> slots() {
       return slots;
     }
   }
 
   /**
-   * Reads and proves the whole log. Called once, before anything else. An entry that is damaged,
-   * but known by the copy of its header, is reported as faulty; it stays so until a write repairs
-   * it. If synced writes were lost, {@link DurableState#headCertain} is false, however long the log
-   * is.
-   *
-   * @param snapshot the newest complete snapshot of this replica, passed through to the state
-   * @param tailBytesMax how much of the end of the log to hand out as entries; the last entry is
-   *     handed out in any case, because the next one links to it
-   * @throws StorageFault the log is damaged where it had been synced, and what stood there is not
-   *     known either; says where
+   * Reads and verifies the whole log. Called once, before any other method.
+   * <p>A damaged entry whose header copy is intact is reported as faulty until a write repairs it.
+   * If synced writes were lost, {@link DurableState#headCertain} is false, regardless of the log's
+   * length.
+   * @param snapshot the newest complete snapshot, which is passed through to the result
+   * @param tailBytesMax how many bytes of entries to return from the end of the log; the last entry
+   * is always included, because the next one links to it
+   * @throws StorageFault if synced entries are damaged and cannot be identified; the message gives
+   * the location
    */
   DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax);
 
   /**
-   * Makes all writes durable, in order, with one sync; on return they survive a power loss.
-   *
-   * @throws NoSpace nothing of it was written; the same writes may be handed in again
+   * Performs the writes in order, with one sync. Once this returns, they survive a power loss.
+   * @throws NoSpace if the disk is full; nothing was written, and the writes can be retried
    */
   void write(List<DurableWrite> writes);
 
-  /** Looks how much room there is for further writes. Called by the thread that writes. */
+  /**
+   * Checks the free disk space. Called by the writer thread.
+   */
   default DiskRoom room() {
     return DiskRoom.ENOUGH;
   }
 
   /**
-   * Reads entries, dense from {@code fromSlot}, checked; empty if the log no longer begins before
-   * it. At least one entry if it is there, then no more than {@code bytesMax}.
-   *
-   * @throws DamagedEntries the range, as far as the bytes allow, meets a faulty entry
-   * @throws StorageFault it meets damage of which nothing is known
+   * Reads and verifies consecutive entries starting at {@code fromSlot}. Only the first entry may
+   * exceed {@code bytesMax}. Returns an empty list if that slot has been compacted.
+   * @throws DamagedEntries if the read reaches a faulty entry
+   * @throws StorageFault if the read reaches damage that cannot be identified
    */
   List<Entry> read(long fromSlot, long throughSlot, int bytesMax);
 
-  /** Bytes that the log takes on disk, about. */
+  /**
+   * Returns the approximate size of the log on disk.
+   */
   long sizeBytes();
 
-  /** Frees the files; everything written is durable already. Twice is harmless. */
+  /**
+   * Closes the files. All writes are already durable. This method is idempotent.
+   */
   @Override
   void close();
 }

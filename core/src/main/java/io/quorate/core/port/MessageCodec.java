@@ -5,17 +5,21 @@ package io.quorate.core.port;
 import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
 
-/** A protocol's messages as bytes. Safe for use by several threads. */
+/**
+ * Encodes and decodes a protocol's messages. Implementations must be thread-safe.
+ */
 public interface MessageCodec {
 
   /**
-   * A message as it travels.
-   *
-   * @param head kind and fields, encoded
-   * @param attachments log entries or snapshot bytes, by reference: encoded once, sent to all
+   * An encoded message.
+   * @param head the message type and fields
+   * @param attachments log entries or snapshot bytes, which are encoded once and shared between
+   * recipients
    */
   record WireMessage(byte[] head, List<byte[]> attachments) {
-    /** Bytes of head and attachments. */
+    /**
+     * Returns the total size of the head and the attachments.
+     */
     public long sizeBytes() {
       long size = head.length;
       for (byte[] attachment : attachments) {
@@ -25,16 +29,22 @@ public interface MessageCodec {
     }
   }
 
-  /** Bytes that are not a message of this protocol. */
+  /**
+   * Thrown if bytes are not a valid message of this protocol.
+   */
   final class MalformedMessage extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Says what is wrong with the bytes. */
+    /**
+     * Creates an exception with the given message.
+     */
     public MalformedMessage(String message) {
       super(message);
     }
 
-    /** Says what is wrong with the bytes. */
+    /**
+     * Creates an exception with the given message and cause.
+     */
     public MalformedMessage(String message, Throwable cause) {
       super(message, cause);
     }
@@ -44,9 +54,8 @@ public interface MessageCodec {
   WireMessage encode(ProtocolMessage message);
 
   /**
-   * Decodes a message and checks what it carries (entries by header and body checksum).
-   *
-   * @throws MalformedMessage the sender or the line is broken: the message is dropped and counted
+   * Decodes and validates a message, including the header and body checksums of its entries.
+   * @throws MalformedMessage if the bytes are invalid; the transport drops and counts the message
    */
   ProtocolMessage decode(WireMessage wire) throws MalformedMessage;
 }

@@ -10,13 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The counters of {@link ObjectStore#counters()}, under the same names in every adapter. Safe for
- * several threads.
+ * Implements {@link ObjectStore#counters()}, so that all adapters use the same names. Thread-safe.
  */
 public final class ObjectCounters {
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-  /** Counts one request and how it ended. */
+  /**
+   * Counts one request and its outcome.
+   */
   public void count(ObjectRequest request, ObjectResult result) {
     add(kind(request) + "." + outcome(result), 1);
     long up = request.bytes().length;
@@ -28,14 +29,18 @@ public final class ObjectCounters {
     }
   }
 
-  /** The counts so far; those that are zero are not in it. */
+  /**
+   * Returns the current values of all non-zero counters.
+   */
   public SortedMap<String, Long> snapshot() {
     SortedMap<String, Long> picture = new TreeMap<>();
     counts.forEach((name, count) -> picture.put(name, count.sum()));
     return picture;
   }
 
-  /** The first half of a counter's name. */
+  /**
+   * Returns the first part of a counter's name.
+   */
   public static String kind(ObjectRequest request) {
     return switch (request) {
       case ObjectRequest.Get get -> "get";
@@ -47,7 +52,9 @@ public final class ObjectCounters {
     };
   }
 
-  /** The second half of a counter's name. */
+  /**
+   * Returns the second part of a counter's name.
+   */
   public static String outcome(ObjectResult result) {
     return switch (result) {
       case ObjectResult.Stored stored -> "stored";

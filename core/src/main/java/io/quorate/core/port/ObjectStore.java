@@ -8,13 +8,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A store of objects with conditional writes: S3, a folder, a simulated one. Reads see every write
- * that ended before them; {@code Create} and {@code Replace} are atomic for each key. Nothing else
- * is assumed.
+ * An object store with conditional writes, such as S3, a directory or a simulated store. Reads must
+ * see every write that completed before they started, and {@code Create} and {@code Replace} must
+ * be atomic per key. Nothing else is assumed.
  */
 public interface ObjectStore extends AutoCloseable {
 
-  /** The store of backends that need none. */
+  /**
+   * A placeholder for backends that use no object store.
+   */
   ObjectStore NONE =
       new ObjectStore() {
         @Override
@@ -26,29 +28,34 @@ public interface ObjectStore extends AutoCloseable {
         public void close() {}
       };
 
-  /** Takes the answer to one request. */
+  /**
+   * Receives the result of one request.
+   */
   interface Listener {
-    /** The request ended so; called by any thread, must not block. */
+    /**
+     * Called on any thread when the request completes. Must not block.
+     */
     void onDone(ObjectResult result);
   }
 
   /**
-   * Makes one attempt at the request, and tells how it ended, exactly once, after {@code
-   * timeoutNanos} at the latest (a request that has not ended by then is {@code Unclear}, and may
-   * still be executed). Never blocks, never throws, never repeats an attempt. Safe for several
-   * threads.
+   * Makes one attempt at the request, and calls the listener exactly once within {@code
+   * timeoutNanos}. A request that times out is reported as {@code Unclear} and may still be
+   * executed. This method is thread-safe, and never blocks, throws or retries.
    */
   void submit(ObjectRequest request, long timeoutNanos, Listener listener);
 
   /**
-   * Requests so far, by kind and outcome ({@code create.stored}, {@code get.absent}, …), and bytes
-   * ({@code bytes.up}, {@code bytes.down}); any thread may ask.
+   * Returns request counts by kind and outcome (such as {@code create.stored}) and byte counts
+   * ({@code bytes.up}, {@code bytes.down}). Thread-safe.
    */
   default SortedMap<String, Long> counters() {
     return new TreeMap<>();
   }
 
-  /** Ends; what is under way is answered as unclear. */
+  /**
+   * Closes the store. Requests in flight complete as {@code Unclear}.
+   */
   @Override
   void close();
 }

@@ -2,17 +2,20 @@
 
 package io.quorate.core.port;
 
-/** A replica's door as its own process sees it: what transports serve to remote clients. */
+/**
+ * The in-process gateway of a replica, which transports expose to remote clients.
+ */
 public interface ReplicaDoor extends Gateway {
 
   /**
-   * As {@link #flush}, by a thread of the transport: it may be used for the next step, as long as
-   * nothing blocks.
+   * Like {@link #flush}, but may do non-blocking follow-up work on the calling transport thread.
    */
   default void flushHere() {
     flush();
   }
 
-  /** A recent picture of the replica; never blocks. */
+  /**
+   * Returns a recent status report without blocking.
+   */
   ReplicaReport report();
 }

@@ -15,19 +15,18 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica as an operator sees it.
- *
- * @param backend name of the protocol
- * @param protocol the core's view of itself
- * @param appliedSlot last slot that the state machine has applied
- * @param appliedIndex last command that the state machine has applied
- * @param logBytes bytes of log on disk, about
- * @param snapshot newest complete snapshot
- * @param sessions open sessions
- * @param healthy whether it can do its part
- * @param health one sentence: why not, or "ok"
- * @param counters what was done since the start, by name (see {@code core.metrics})
- * @param roles the last changes of role, epoch or leader, the oldest first
+ * A replica's status report for operators.
+ * @param backend the name of the protocol
+ * @param protocol the status of the core
+ * @param appliedSlot the last applied slot
+ * @param appliedIndex the index of the last applied command
+ * @param logBytes the approximate size of the log on disk
+ * @param snapshot the newest complete snapshot
+ * @param sessions the number of open sessions
+ * @param healthy whether the replica can perform its role
+ * @param health "ok", or one sentence that describes the problem
+ * @param counters the counters since startup, by name (see {@code core.metrics})
+ * @param roles recent changes of role, epoch or leader, oldest first
  */
 public record ReplicaReport(
     GroupId group,
@@ -56,7 +55,9 @@ public record ReplicaReport(
   /** The counter with the index up to which a majority has the same results. */
   public static final String VERIFIED_INDEX = "verified_index";
 
-  /** Of a replica that does not tell what it was before. */
+  /**
+   * Creates a report without role history.
+   */
   public ReplicaReport(
       GroupId group,
       String backend,

@@ -5,21 +5,21 @@ package io.quorate.core.port;
 import io.quorate.core.port.LogStore.StorageFault;
 import org.jspecify.annotations.Nullable;
 
-/** A few bytes beside the log of a replica, replaced as a whole. Blocks. */
+/**
+ * A small file next to a replica's log that is replaced atomically. Its methods block.
+ */
 public interface SmallFile {
 
   /**
-   * All of it; null if it was never written.
-   *
-   * @throws StorageFault it cannot be read
+   * Returns the content, or null if the file was never written.
+   * @throws StorageFault if the file cannot be read
    */
   byte @Nullable [] read();
 
   /**
-   * Replaces all of it: after a crash it has the old bytes or the new ones, and on return the new
-   * ones survive a power loss.
-   *
-   * @throws StorageFault it cannot be written; the old bytes stay
+   * Replaces the content. A crash leaves either the old or the new content. Once this returns, the
+   * new content survives a power loss.
+   * @throws StorageFault if the file cannot be written; the old content is kept
    */
   void replace(byte[] bytes);
 }

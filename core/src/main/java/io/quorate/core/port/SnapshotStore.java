@@ -9,57 +9,63 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * Complete snapshots of one replica, newest few kept. A crash leaves either the whole snapshot or
- * nothing that {@link #list} shows. Blocks; never called from a replica's loop.
+ * Stores the most recent snapshots of one replica. After a crash, a snapshot is either complete or
+ * absent from {@link #list}. Methods block, so the replica loop never calls them.
  */
 public interface SnapshotStore extends AutoCloseable {
 
   /** Writes the content of a snapshot; called once. */
   interface Content {
-    /** Writes all of it. */
+    /**
+     * Writes the whole content to the stream.
+     */
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Complete snapshots, ascending by slot. Damaged ones are not listed but reported in the log. */
+  /**
+   * Returns the complete snapshots in slot order. Damaged ones are logged and omitted.
+   */
   List<SnapshotRef> list();
 
   /**
-   * Snapshots by what is said of them, ascending by slot: for a start, which reads the newest one
-   * anyway, and need not wait until all were read for {@link #list}.
+   * Like {@link #list}, but may skip verifying the content. Startup uses this to avoid reading all
+   * snapshots, since it reads the newest one anyway.
    */
   default List<SnapshotRef> found() {
     return list();
   }
 
   /**
-   * Stores a snapshot taken here.
-   *
-   * @param draft everything but size and sha256, which are found while writing
-   * @return the complete reference; the snapshot is durable
-   * @throws LogStore.NoSpace it does not fit on the disk; nothing of it is left there
+   * Stores a local snapshot durably.
+   * @param draft the reference without size and SHA-256, which are computed while writing
+   * @return the complete reference
+   * @throws LogStore.NoSpace if the disk is full; no partial snapshot is left
    */
   SnapshotRef save(SnapshotRef draft, Content content);
 
-  /** Opens a snapshot; the stream fails on the first damaged block, and at its end on a bad sum. */
+  /**
+   * Opens a snapshot. The stream throws at the first damaged block, or at the end if the overall
+   * checksum is wrong.
+   */
   InputStream open(SnapshotRef snapshot);
 
-  /** Reads bytes of a snapshot to be sent on, checked; empty if it is no longer there. */
+  /**
+   * Reads and verifies a chunk for a peer. Returns an empty array if the snapshot no longer exists.
+   */
   byte[] readChunk(SnapshotRef snapshot, long offset, int bytesMax);
 
   /**
-   * Adds a chunk of a snapshot from elsewhere. Offset 0 begins anew; a chunk that is not next is
-   * ignored.
-   *
-   * @return the offset at which the next chunk must begin. Equal to {@link
-   *     SnapshotRef#sizeBytes()}: the snapshot is verified, durable and listed. 0: it did not match
-   *     its checksum; start over
-   * @throws LogStore.NoSpace it does not fit on the disk; nothing of it is left there
+   * Writes a snapshot chunk received from a peer. Offset 0 restarts the transfer, and other
+   * out-of-order chunks are ignored.
+   * @return the offset of the next chunk; {@link SnapshotRef#sizeBytes()} once the snapshot is
+   * verified, durable and listed; or 0 if its checksum is wrong and the transfer must restart
+   * @throws LogStore.NoSpace if the disk is full; no partial snapshot is left
    */
   long receive(SnapshotRef snapshot, long offset, byte[] bytes);
 
   /**
-   * Deletes complete snapshots but the newest {@code keep} and those in {@code pinned}, and
-   * abandoned partial ones. What is pinned and not here is none of its business.
+   * Deletes abandoned partial snapshots, and all complete ones except the newest {@code keep} and
+   * those in {@code pinned}. Pinned snapshots that do not exist are ignored.
    */
   void prune(int keep, List<SnapshotRef> pinned);
 

@@ -12,80 +12,91 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages between the replicas of one group. Losing, delaying and repeating them is the protocol's
- * problem; corrupting them is not allowed.
+ * Carries messages between the replicas of one group. It may lose, delay or duplicate messages, but
+ * must not corrupt them.
  */
 public interface Transport extends AutoCloseable {
 
-  /** Receives messages; called by the transport's own threads, must not block. */
+  /**
+   * Receives messages on the transport's threads. Methods must not block unless they state
+   * otherwise.
+   */
   interface Listener {
-    /** A message arrived; nothing need be done about it before {@link #flush}. */
+    /**
+     * Delivers a message. Processing may be deferred until {@link #flush}.
+     */
     void onMessage(NodeId from, ProtocolMessage message);
 
     /**
-     * No more messages come for the moment. The calling thread may be used for what they lead to,
-     * as long as nothing blocks.
+     * Marks the end of a batch of messages. The listener may process them on the calling thread if
+     * that does not block.
      */
     default void flush() {}
 
-    /** What to tell another replica first, whenever a connection with it begins. */
+    /**
+     * Returns the handshake to send on a new connection to a peer.
+     */
     default Greeting greeting(NodeId to) {
       return Greeting.NOTHING;
     }
 
     /**
-     * Another replica greets; nothing else of it may be handed on before this was answered. May
-     * block for as long as the disk takes.
-     *
-     * @return why the two must not talk, in one sentence; null if they may
+     * Checks a peer's handshake. The transport must not deliver the peer's messages before this
+     * returns. May block on disk I/O.
+     * @return the reason for rejecting the peer in one sentence, or null to accept it
      */
     default @Nullable String meet(NodeId from, Greeting theirs) {
       return null;
     }
 
     /**
-     * Same as {@link #meet(NodeId, Greeting)}, for a connection that the other replica opened. Its
-     * name is then only a claim, since it did not have to be at the member's address.
+     * Like {@link #meet(NodeId, Greeting)}, but for an inbound connection. The peer's name is
+     * unverified, because the connection need not come from that member's address.
      */
     default @Nullable String meetCaller(NodeId from, Greeting theirs) {
       return meet(from, theirs);
     }
 
     /**
-     * The connection with a replica that was met ended, and nothing more comes over it. Must not
-     * block; {@link #flush} follows, and {@link #parted} sometime later.
+     * Called when the connection to an accepted peer has ended and will deliver no more messages.
+     * Must not block. It is followed by {@link #flush}, and later by {@link #parted}.
      */
     default void lost(NodeId from) {}
 
     /**
-     * The connection with a replica that was met ended. May block for as long as the disk takes.
+     * Called after the connection to an accepted peer has ended. May block on disk I/O.
      */
     default void parted(NodeId from) {}
   }
 
-  /** Begins to accept and make connections. Called once. */
+  /**
+   * Starts accepting and opening connections. Called once.
+   */
   void start(Listener listener);
 
   /**
-   * Sends messages to one replica, in order and together if possible. Never blocks and never
-   * throws; drops when the connection is down or its queue is full. Safe for several threads.
+   * Sends messages to one replica, in order and batched if possible. Drops them if the connection
+   * is down or its queue is full. This method is thread-safe, and never blocks or throws.
    */
   void send(NodeId to, List<ProtocolMessage> messages);
 
   /**
-   * These are the members from now on: connections with them are kept, and with nobody else. Safe
-   * for several threads; returns at once.
-   *
-   * @param members this replica may be among them; an empty address is that of the configuration
+   * Sets the members to keep connections to, and disconnects all other peers. Thread-safe and
+   * non-blocking.
+   * @param members may include this replica; an empty address means the configured one
    */
   default void members(List<Member> members) {}
 
-  /** What was sent, received and dropped since the start, by name; any thread may ask. */
+  /**
+   * Returns the counters of sent, received and dropped traffic since startup. Thread-safe.
+   */
   default SortedMap<String, Long> counters() {
     return new TreeMap<>();
   }
 
-  /** Ends all connections. */
+  /**
+   * Closes all connections.
+   */
   @Override
   void close();
 }

@@ -6,11 +6,15 @@ import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 
-/** Checks of what other replicas sent, which the codecs of all protocols need. */
+/**
+ * Validation of received values, shared by the codecs of all protocols.
+ */
 public final class WireValues {
   private WireValues() {}
 
-  /** The entry of this frame, with its commands undamaged. */
+  /**
+   * Decodes an entry and verifies its body.
+   */
   public static Entry entry(byte[] frame) throws MalformedMessage {
     try {
       Entry entry = Entry.decode(frame);
@@ -22,9 +26,8 @@ public final class WireValues {
   }
 
   /**
-   * A number from 0.
-   *
-   * @param what it is, for people
+   * Returns the value after checking that it is not negative.
+   * @param what the name of the value in the error message
    */
   public static long notNegative(long value, String what) throws MalformedMessage {
     if (value < 0) {

@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: What the runtime needs from the outside: network, disk, clock, threads.
- *
- * <p>Each port has one contract suite in {@code sim.contract} that every adapter passes.
+ * SPI: The runtime's interfaces to the network, disk, clock and threads.
+ * <p>Each port has a contract test suite in {@code sim.contract} that every adapter must pass.
  */
 @NullMarked
 package io.quorate.core.port;

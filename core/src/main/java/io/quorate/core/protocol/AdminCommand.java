@@ -6,24 +6,30 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator may ask of a replica. */
+/**
+ * An administrative request to a replica.
+ */
 public sealed interface AdminCommand {
 
-  /** Hand leadership over to {@code target}, or to the most suitable replica when null. */
+  /**
+   * Transfers leadership to {@code target}, or to the best successor if it is null.
+   */
   record TransferLeadership(@Nullable NodeId target) implements AdminCommand {}
 
   /**
-   * Change who is in the group. Done once the log says so; what follows, such as the vote of a
-   * replica that is joining, the leaders see to.
+   * Changes the membership. The request completes when the change is committed. The leader takes
+   * any further steps on its own, such as promoting a joining replica to voter.
    */
   record ChangeMembers(ChangeRequest request) implements AdminCommand {}
 
   /**
-   * The replica ends in good order: others need not look for it any more. Only its own process says
-   * so.
+   * Announces a clean shutdown, so that peers can stop looking for this replica. Only the replica's
+   * own process sends it.
    */
   record Leave() implements AdminCommand {}
 
-  /** Take a snapshot now; carried out by the runtime, never shown to a core. */
+  /**
+   * Takes a snapshot now. The runtime handles this request without passing it to the core.
+   */
   record TakeSnapshot() implements AdminCommand {}
 }

@@ -11,15 +11,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a {@link ReplicaCore} puts what is to be done: a collector, so that the hot path needs no
- * lists. Nothing is carried out before the step returns.
- *
- * <p>Persist before send is in the types: what {@link #send} takes may leave at any time; what may
- * leave only once something is durable travels with that write, as its releases.
+ * Collects the protocol outputs of a {@link ReplicaCore}, so that the hot path needs no lists. The
+ * runtime executes them only after the step returns.
+ * <p>A message passed to {@link #send} may be sent at any time. A message that must wait until a
+ * write is durable is passed to {@link #persist} together with that write.
  */
 public interface Effects {
 
-  /** Sends at once; never waits, may be lost. */
+  /**
+   * Sends a message without waiting for any write. The message may be lost.
+   */
   void send(Outgoing message);
 
   /**
@@ -29,98 +30,117 @@ public interface Effects {
   void persist(DurableWrite write, List<Outgoing> releases);
 
   /**
-   * Makes one attempt at a request to the object store; reports {@link Event.ObjectDone}.
-   *
-   * @param timeoutNanos when to give up waiting for the answer
+   * Makes one attempt at an object store request, and reports {@link Event.ObjectDone}.
+   * @param timeoutNanos how long to wait for the response
    */
   void object(long requestId, ObjectRequest request, long timeoutNanos);
 
   /**
-   * Reads entries back from the log, off the loop; reports {@link Event.Loaded}. Only for entries
-   * that are durable here.
-   *
-   * @param bytesMax stop before exceeding this, but give at least one entry
+   * Reads entries from the log asynchronously, and reports {@link Event.Loaded}. The entries must
+   * be durable on this replica.
+   * @param bytesMax the size limit, which only the first entry may exceed
    */
   void load(long loadId, long fromSlot, long throughSlot, int bytesMax);
 
-  /** Everything up to {@code slot} is committed: apply it. Ascending. */
+  /**
+   * Reports that all entries up to {@code slot} are committed and can be applied. Successive calls
+   * must pass ascending slots.
+   */
   void commit(long slot);
 
   /**
-   * What was proposed here for {@code fromSlot} and later slots, and is not yet committed, surely
-   * never will be: its callers may try again anywhere.
+   * Reports that this replica's uncommitted proposals at {@code fromSlot} and later will never be
+   * committed. Their callers can safely retry on any replica.
    */
   void notCommitted(long fromSlot, Refusal why);
 
-  /** The proposal became this entry; its callers are answered when that slot is applied. */
+  /**
+   * Reports that the proposal became this entry. Its callers are answered when the entry is
+   * applied.
+   */
   void proposed(Proposal proposal, Entry entry);
 
-  /** The proposal was surely not logged. */
+  /**
+   * Rejects a proposal that was definitely not appended to the log.
+   */
   void reject(Proposal proposal, Refusal why);
 
-  /** The reads may be served from any state that has applied {@code slot}. */
+  /**
+   * Allows the reads to be served from any state that has applied {@code slot}.
+   */
   void answer(long readId, long slot);
 
   /**
-   * The same for reads of bounded staleness that rest on an earlier proof: at this monotonic time
-   * it will be older than they allow. Whoever has not answered them by then asks the core again.
+   * Allows bounded-staleness reads to be served until the monotonic time {@code freshUntilNanos}.
+   * After that, the confirmation that they rely on is too old, and the runtime must ask the core
+   * again.
    */
   default void answer(long readId, long slot, long freshUntilNanos) {
     answer(readId, slot);
   }
 
-  /** The reads cannot be served as fresh as asked. */
+  /**
+   * Rejects reads that cannot be served with the requested consistency.
+   */
   void rejectRead(long readId, Refusal why);
 
-  /** The role, epoch or leader changed. */
+  /**
+   * Reports a change of role, epoch or leader.
+   */
   void role(RoleChange change);
 
   /**
-   * This replica gives way to another one, which is likely to lead soon; good until the next {@link
-   * #role}. Only a hint where callers had best wait: nothing rests on it.
+   * Reports that this replica is yielding to a candidate that will probably lead soon. This is only
+   * a routing hint for callers, valid until the next {@link #role}. Safety does not depend on it.
    */
   default void expectLeader(NodeId candidate) {}
 
   /**
-   * Reads {@code bytesMax} of a snapshot for another replica; reports {@link Event.SnapshotChunk}.
+   * Reads up to {@code bytesMax} bytes of a snapshot for a peer, and reports {@link
+   * Event.SnapshotChunk}.
    */
   void readSnapshot(NodeId to, SnapshotRef snapshot, long offset, int bytesMax);
 
   /**
-   * Writes a chunk received from another replica; reports {@link Event.SnapshotReceived}. Offset 0
-   * begins anew. The last chunk is that which reaches {@link SnapshotRef#sizeBytes()}.
+   * Writes a chunk received from a peer, and reports {@link Event.SnapshotReceived}. Offset 0
+   * restarts the transfer. The last chunk ends at {@link SnapshotRef#sizeBytes()}.
    */
   void writeSnapshot(SnapshotRef snapshot, long offset, byte[] bytes);
 
   /**
-   * Replaces the state machine by a received, complete snapshot; reports {@link Event.Applied} with
-   * its slot. Everything up to that slot counts as committed.
+   * Restores the state machine from a fully received snapshot, and reports {@link Event.Applied}
+   * with its slot. All entries up to that slot count as committed.
    */
   void install(SnapshotRef snapshot);
 
-  /** Answers {@link Event.Admin}: done when {@code why} is null. */
+  /**
+   * Completes an {@link Event.Admin} request. A null {@code why} means success.
+   */
   void adminDone(long requestId, @Nullable Refusal why);
 
   /**
-   * These belong to the group from now on, as far as the log says: connections with them are to be
-   * kept. Not yet committed, perhaps, and taken back if that part of the log is.
+   * Reports the current membership, so that the transport keeps connections to these members. The
+   * configuration may be uncommitted, and is reverted if its entry is truncated.
    */
   default void members(Configuration inForce) {}
 
-  /** Stops the replica for good: it met a fault that it must not work around. */
+  /**
+   * Halts the replica because of a fault that is unsafe to work around.
+   */
   void halt(String reason);
 
   /**
-   * Lets the replica take no part from now on, while its process stays and says why: its files are
-   * sound but must not be used in this group as they are, and a restart would change nothing. The
-   * caller decides so again at every start.
-   *
-   * @param reason one sentence: what is wrong, and the way back
+   * Excludes the replica from the group, but keeps its process running to report the reason. Use
+   * this if the replica's files are intact but unsafe to use in this group, so that a restart would
+   * not help. The exclusion is not persisted: the core must decide again after every start.
+   * @param reason one sentence with the problem and the fix
    */
   default void standAside(String reason) {
     halt(reason);
   }
 
-  /** Tells what happened, for people; rare events only. */
+  /**
+   * Records a diagnostic message. Use it for rare events only.
+   */
   void trace(Trace trace);
 }

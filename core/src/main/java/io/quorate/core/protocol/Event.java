@@ -9,31 +9,43 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 
-/** Everything that can happen to a replica. */
+/**
+ * A protocol input, passed to a replica's core.
+ */
 public sealed interface Event {
 
-  /** The instant of {@link ReplicaCore#deadlineNanos()} has come. */
+  /**
+   * The deadline returned by {@link ReplicaCore#deadlineNanos()} has been reached.
+   */
   record Tick() implements Event {
-    /** The one instance. */
+    /**
+     * The shared instance.
+     */
     public static final Tick INSTANCE = new Tick();
   }
 
-  /** A message arrived; it may be late, repeated, or from another epoch. */
+  /**
+   * A message arrived. It may be delayed, duplicated or from another epoch.
+   */
   record Received(NodeId from, ProtocolMessage message) implements Event {}
 
   /**
-   * The connection to another replica broke. If its process died, the kernel has told so at once. A
-   * hint and no more: networks break connections of healthy replicas, too, and machines that vanish
-   * break none.
+   * The connection to a peer was lost. The kernel reports this immediately if the peer's process
+   * dies. It is only a hint: connections to healthy peers also break, and a machine that loses
+   * power closes none.
    */
   record Disconnected(NodeId peer) implements Event {}
 
-  /** Admitted commands; answered by {@link Effects#proposed} or {@link Effects#reject}. */
+  /**
+   * A batch of commands was admitted. The core responds with {@link Effects#proposed} or {@link
+   * Effects#reject}.
+   */
   record Submitted(Proposal proposal) implements Event {}
 
   /**
-   * All reads of one turn that ask for the same freshness (never {@link ReadConsistency.Local});
-   * answered by {@link Effects#answer} or {@link Effects#rejectRead}.
+   * Requests all reads of one turn that have the same consistency, which is never {@link
+   * ReadConsistency.Local}. The core responds with {@link Effects#answer} or {@link
+   * Effects#rejectRead}.
    */
   record ReadRequested(long readId, ReadConsistency consistency) implements Event {}
 
@@ -41,48 +53,56 @@ public sealed interface Event {
   record Persisted(long token) implements Event {}
 
   /**
-   * Entries read back from the log, dense from the slot that {@link Effects#load} named; empty if
-   * they are no longer there, or if the first of them is damaged: {@link Damaged} then came before.
+   * The result of {@link Effects#load}: consecutive entries, starting at the requested slot. The
+   * list is empty if the entries are no longer in the log or the first one is damaged. In the
+   * latter case, {@link Damaged} is delivered first.
    */
   record Loaded(long loadId, List<Entry> entries) implements Event {}
 
   /**
-   * Entries turned out to be damaged after the start: when they were read for a peer or to be
-   * applied, or when the log was scrubbed. May name slots that were truncated, repaired or
-   * compacted meanwhile, and the same ones again. Precedes the {@link Loaded} that it cut short.
-   * Only for protocols that repair, see {@code Backend}; the others' replicas halt.
+   * Damaged entries were found after startup, while reading for a peer, applying or scrubbing. The
+   * list may repeat earlier reports, and may include slots that have since been truncated, repaired
+   * or compacted. It is delivered before the {@link Loaded} that the damage cut short.
+   * <p>Only protocols that support repair receive it (see {@code Backend}). With other protocols,
+   * the replica halts.
    */
   record Damaged(List<FaultySlot> slots) implements Event {}
 
   /** The state machine has applied everything up to {@code slot}. */
   record Applied(long slot) implements Event {}
 
-  /** A snapshot taken here is complete and durable; the log before it may go. */
+  /**
+   * A local snapshot is complete and durable, so the entries that it covers can be compacted.
+   */
   record SnapshotSaved(SnapshotRef snapshot) implements Event {}
 
-  /** Bytes of a snapshot to be sent on; empty if the snapshot is no longer there. */
+  /**
+   * A snapshot chunk was read for a peer. It is empty if the snapshot no longer exists.
+   */
   record SnapshotChunk(NodeId to, SnapshotRef snapshot, long offset, byte[] bytes)
       implements Event {}
 
   /**
-   * A chunk received from elsewhere was written.
-   *
-   * @param nextOffset where the next chunk must begin; 0 starts over
+   * A snapshot chunk from a peer was written.
+   * @param nextOffset the offset of the next chunk, or 0 to restart the transfer
    * @param complete whether the whole snapshot is now verified and durable
    */
   record SnapshotReceived(SnapshotRef snapshot, long nextOffset, boolean complete)
       implements Event {}
 
-  /** An attempt at {@link Effects#object} ended. */
+  /**
+   * A request made with {@link Effects#object} has completed.
+   */
   record ObjectDone(long requestId, ObjectResult result) implements Event {}
 
   /**
-   * The disk began or ceased to have room for more than the little that the group needs to stay
-   * one. The runtime refuses commands while there is none; the protocol lets others lead who have
-   * some.
+   * The free disk space crossed the reserve that is kept for the protocol's own writes. While space
+   * is low, the runtime rejects commands and the protocol prefers a leader that has space.
    */
   record Room(boolean enough) implements Event {}
 
-  /** An operator asks; answered by {@link Effects#adminDone}. */
+  /**
+   * An administrative request arrived. The core responds with {@link Effects#adminDone}.
+   */
   record Admin(long requestId, AdminCommand command) implements Event {}
 }

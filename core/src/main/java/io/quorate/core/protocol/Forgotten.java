@@ -4,15 +4,16 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
 
-/** What is told when the others have forgotten what this replica knows to be committed. */
+/**
+ * Builds the error message for a replica whose peers have lost an entry that it knows is committed.
+ */
 public final class Forgotten {
   private Forgotten() {}
 
   /**
-   * The sentence for the operator.
-   *
-   * @param epochHere of the entry that was committed
-   * @param there what the leader has in its place
+   * Returns the message for the operator.
+   * @param epochHere the epoch of the committed entry
+   * @param there describes what the leader has at that slot instead
    */
   public static String at(long slot, long epochHere, NodeId leader, String there) {
     return "the others have lost acknowledged writes: the entry at slot "

@@ -3,10 +3,10 @@
 package io.quorate.core.protocol;
 
 /**
- * The instant of a turn, read once: after what the turn works on had arrived.
- *
- * @param monotonicNanos for timeouts and leases; never goes back, no meaning between processes
- * @param wallNanos nanoseconds since 1970, for consensus time only, never trusted for safety. A
- *     machine's clock may jump; what cores are told goes on at the pace of time
+ * The time of a turn. The clocks are read once, after all inputs of the turn have arrived.
+ * @param monotonicNanos the time for timeouts and leases; it never decreases, and is not comparable
+ * between processes
+ * @param wallNanos nanoseconds since 1970, used only for consensus time and never for safety. The
+ * value passed to a core advances steadily even if the system clock jumps.
  */
 public record Now(long monotonicNanos, long wallNanos) {}

@@ -5,15 +5,16 @@ package io.quorate.core.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a core asks of an object store; answered by {@link Event.ObjectDone}. Each is one attempt:
- * whoever carries it out never repeats it by itself, since a repeated conditional write would hide
- * whether the first one was executed.
- *
- * <p>Bytes are frozen: nobody writes to them after the request was made.
+ * A request from a core to an object store, answered by {@link Event.ObjectDone}. The adapter must
+ * make exactly one attempt, because retrying a conditional write would hide whether the first
+ * attempt succeeded.
+ * <p>Byte arrays must not be modified after the request is created.
  */
 public sealed interface ObjectRequest {
 
-  /** The key, or for a list the prefix of the keys. */
+  /**
+   * Returns the key, or the key prefix of a list request.
+   */
   String key();
 
   /** Returns the content to store, or an empty array if this request stores nothing. */
@@ -27,10 +28,9 @@ public sealed interface ObjectRequest {
   }
 
   /**
-   * Reads an object whole.
-   *
-   * @param unlessEtag answer {@link ObjectResult.Unchanged} if this is still its ETag; null: read
-   *     in any case
+   * Reads a whole object.
+   * @param unlessEtag if the object still has this ETag, the result is {@link
+   * ObjectResult.Unchanged}; null reads unconditionally
    */
   record Get(String key, @Nullable String unlessEtag) implements ObjectRequest {}
 
@@ -40,17 +40,20 @@ public sealed interface ObjectRequest {
   /** Replaces the object if it still has this ETag ({@code If-Match}). */
   record Replace(String key, byte[] bytes, String etag) implements ObjectRequest {}
 
-  /** Writes the object without a condition: only for keys that are never used twice. */
+  /**
+   * Writes the object unconditionally. Use it only for keys that are never reused.
+   */
   record Put(String key, byte[] bytes) implements ObjectRequest {}
 
-  /** Deletes the object; absent is fine. */
+  /**
+   * Deletes the object if it exists.
+   */
   record Delete(String key) implements ObjectRequest {}
 
   /**
-   * Lists keys, in no particular order.
-   *
-   * @param key prefix of the keys
-   * @param continuation where an earlier answer ended; null: from the beginning
+   * Lists keys in no particular order.
+   * @param key the key prefix
+   * @param continuation the continuation token of the previous page, or null for the first page
    */
   record List(String key, @Nullable String continuation) implements ObjectRequest {}
 }

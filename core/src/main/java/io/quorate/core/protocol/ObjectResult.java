@@ -4,14 +4,18 @@ package io.quorate.core.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/** How an attempt at an {@link ObjectRequest} ended, as far as anybody can know. */
+/**
+ * The outcome of one attempt at an {@link ObjectRequest}.
+ */
 public sealed interface ObjectResult {
   /** Returns true if the attempt failed for a reason that may not affect the next one. */
   default boolean isTransient() {
     return this instanceof Unclear || this instanceof Throttled || this instanceof Conflict;
   }
 
-  /** A write was executed, between the sending of the request and now. */
+  /**
+   * The write took effect at some point between the request and this result.
+   */
   record Stored(String etag) implements ObjectResult {}
 
   /** A delete was executed, or there was nothing to delete. */
@@ -20,49 +24,63 @@ public sealed interface ObjectResult {
   /** A read found the object. */
   record Found(byte[] bytes, String etag) implements ObjectResult {}
 
-  /** 304: the object still has the ETag that the read named. */
+  /**
+   * HTTP 304: the object still has the ETag given in the request.
+   */
   record Unchanged() implements ObjectResult {}
 
-  /** 404: nothing is there at this instant; of a replacement: nothing was written. */
+  /**
+   * HTTP 404: the object does not exist. If the request was a replace, nothing was written.
+   */
   record Absent() implements ObjectResult {}
 
   /**
-   * 412: the condition did not hold. Not a verdict: what is there may be an earlier attempt of
-   * ours.
+   * HTTP 412: the condition did not hold. This does not prove that another writer won, because an
+   * earlier attempt by this replica may have written the object.
    */
   record PreconditionFailed() implements ObjectResult {}
 
-  /** 409: lost a race with another request under way; this attempt wrote nothing. */
+  /**
+   * HTTP 409: the attempt conflicted with a concurrent request and wrote nothing.
+   */
   record Conflict() implements ObjectResult {}
 
-  /** 503 SlowDown, 429: the store asks for less load. As unclear as {@link Unclear}. */
+  /**
+   * HTTP 503 SlowDown or 429: the store is throttling requests. The outcome is unknown, as with
+   * {@link Unclear}.
+   */
   record Throttled() implements ObjectResult {}
 
   /**
-   * 500, a timeout, a lost connection: executed, not executed, or to be executed at any later time.
-   *
-   * @param what happened, for people
+   * The outcome is unknown after HTTP 500, a timeout or a lost connection. The request may have
+   * been executed, or may still be executed at any later time.
+   * @param what a description of the failure
    */
   record Unclear(String what) implements ObjectResult {}
 
   /**
-   * The store will not do this however often it is asked: no permission, no such bucket, a clock
-   * that is too far off, a wrong signature; or it is full. Nothing was written.
-   *
-   * @param what is wrong and what would be right, for people
-   * @param full whether the store has no room for what was to be written
+   * The store rejected the request and wrote nothing. Retrying does not help. Causes include
+   * missing permissions, a missing bucket, clock skew, a bad signature and a full store.
+   * @param what a description of the problem and the fix
+   * @param full whether the store is out of space
    */
   record Refused(String what, boolean full) implements ObjectResult {
-    /** Refused for another reason than lack of room. */
+    /**
+     * Creates a refusal that is not caused by a full store.
+     */
     public Refused(String what) {
       this(what, false);
     }
   }
 
-  /** Keys found by a list. */
+  /**
+   * One page of a listing.
+   */
   record Listed(java.util.List<Item> items, @Nullable String continuation)
       implements ObjectResult {}
 
-  /** One key that a list found. */
+  /**
+   * One object in a listing.
+   */
   record Item(String key, long sizeBytes) {}
 }

@@ -4,5 +4,7 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
 
-/** A message and where it goes. */
+/**
+ * A message and its destination.
+ */
 public record Outgoing(NodeId to, ProtocolMessage message) {}

@@ -5,15 +5,23 @@ package io.quorate.core.protocol;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 
-/** A batch of admitted commands that waits to be given its place in the log. */
+/**
+ * A batch of admitted commands that has not yet been assigned a slot.
+ */
 public interface Proposal {
 
-  /** Number of commands. */
+  /**
+   * Returns the number of commands.
+   */
   int count();
 
-  /** Bytes of the slab. */
+  /**
+   * Returns the size of the encoded commands.
+   */
   int sizeBytes();
 
-  /** Freezes the batch as the entry at {@code slot}; once only. */
+  /**
+   * Seals the batch as the entry at {@code slot}. May be called only once.
+   */
   Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent);
 }

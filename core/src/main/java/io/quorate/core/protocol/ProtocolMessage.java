@@ -2,21 +2,27 @@
 
 package io.quorate.core.protocol;
 
-/** A message between replicas; each backend seals its own set of records under this. */
+/**
+ * A message between replicas. Each backend extends this interface with a sealed set of records.
+ */
 public interface ProtocolMessage {
 
-  /** The protocol's own name for it, for traces and counters. */
+  /**
+   * Returns the name of the message type, for traces and counters.
+   */
   String name();
 
-  /** Whether it brings entries of the log, for which a replica without any room has no use. */
+  /**
+   * Returns true if the message carries log entries, which a replica with a full disk cannot store.
+   */
   default boolean bringsEntries() {
     return false;
   }
 
   /**
-   * Whether it is small and holds whatever else has arrived: a transport may let it overtake
-   * messages that were sent before it. Signs of life must, or large entries make a leader that
-   * works look dead.
+   * Returns true if the transport may deliver this message ahead of earlier ones. Such a message
+   * must be small and valid in any order. Heartbeats need this, or large entries would delay them
+   * and make a healthy leader look dead.
    */
   default boolean mayOvertake() {
     return false;

@@ -6,19 +6,22 @@ import io.quorate.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer that is not a result.
- *
- * @param leader who leads, as far as the replica knows; null if it does not, or if it matters not
- * @param text one sentence for people: what happened, and what would be right
+ * An error response.
+ * @param leader the leader known to the replica, or null if it is unknown or irrelevant
+ * @param text one sentence with the problem and the fix
  */
 public record Refusal(RefusalCode code, @Nullable NodeId leader, String text) {
 
-  /** A refusal for which the leader does not matter. */
+  /**
+   * Returns a refusal without a leader hint.
+   */
   public static Refusal of(RefusalCode code, String text) {
     return new Refusal(code, null, text);
   }
 
-  /** The refusal of a replica that does not lead. */
+  /**
+   * Returns the refusal of a replica that is not the leader.
+   */
   public static Refusal notLeader(@Nullable NodeId leader) {
     return new Refusal(
         RefusalCode.NOT_LEADER,

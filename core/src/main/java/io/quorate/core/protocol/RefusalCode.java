@@ -4,34 +4,50 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.error.ConsensusException.Outcome;
 
-/** Why a command or a read was not answered with a result, and what that means for the command. */
+/**
+ * The reason why a command or read has no result. Each code implies an outcome for the command.
+ */
 public enum RefusalCode {
   /** The state machine threw. */
   COMMAND_FAILED(1, Outcome.APPLIED),
-  /** Applied earlier; the result is gone. */
+  /**
+   * The command was applied earlier, but its result is no longer cached.
+   */
   RESULT_DROPPED(2, Outcome.APPLIED),
   /**
    * A later command acknowledged the sequence number. The command was applied or skipped: the
    * session table does not record which.
    */
   STALE_SEQUENCE(3, Outcome.INDETERMINATE),
-  /** Another replica leads. */
+  /**
+   * This replica is not the leader.
+   */
   NOT_LEADER(4, Outcome.NOT_APPLIED),
   /** A limit was hit before anything was logged. */
   OVERLOADED(5, Outcome.NOT_APPLIED),
-  /** Larger than the configured limit. */
+  /**
+   * The request exceeds the configured size limit.
+   */
   TOO_LARGE(6, Outcome.NOT_APPLIED),
   /** A predecessor in the same ordered session is missing. */
   OUT_OF_ORDER(7, Outcome.NOT_APPLIED),
-  /** Too far above what the client has acknowledged. */
+  /**
+   * The sequence number is too far ahead of the client's last acknowledgement.
+   */
   WINDOW_FULL(8, Outcome.NOT_APPLIED),
   /** The session is unknown or expired. */
   SESSION_EXPIRED(9, Outcome.NOT_APPLIED),
-  /** The group holds as many sessions as it may. */
+  /**
+   * The group has reached its session limit.
+   */
   SESSION_LIMIT(10, Outcome.NOT_APPLIED),
-  /** The replica is not able to serve this yet, or not with the freshness asked for. */
+  /**
+   * The replica cannot serve the request yet, or not with the requested consistency.
+   */
   NOT_READY(11, Outcome.NOT_APPLIED),
-  /** Asked for something that the configuration or the backend does not offer. */
+  /**
+   * The configuration or the backend does not support the request.
+   */
   UNSUPPORTED(12, Outcome.NOT_APPLIED),
   /** The replica halted on a fault. */
   HALTED(13, Outcome.NOT_APPLIED),
@@ -39,9 +55,13 @@ public enum RefusalCode {
   CLOSED(14, Outcome.NOT_APPLIED),
   /** The answer, the connection or the leader was lost after the command may have been logged. */
   INDETERMINATE(15, Outcome.INDETERMINATE),
-  /** Was proposed, but surely did not become part of the log and never will. */
+  /**
+   * The command was proposed, but will never be committed.
+   */
   NOT_COMMITTED(16, Outcome.NOT_APPLIED),
-  /** Was to be applied under one epoch only, and another one leads. */
+  /**
+   * The command was restricted to one epoch, which is not the current one.
+   */
   EPOCH_OVER(17, Outcome.NOT_APPLIED);
 
   private final int number;
@@ -52,12 +72,16 @@ public enum RefusalCode {
     this.outcome = outcome;
   }
 
-  /** Number on the wire. */
+  /**
+   * Returns the number that identifies this code on the wire.
+   */
   public int number() {
     return number;
   }
 
-  /** Returns what it means for this attempt. Another attempt may still apply the command. */
+  /**
+   * Returns the outcome of this attempt. Another attempt may still apply the command.
+   */
   public Outcome outcome() {
     return outcome;
   }

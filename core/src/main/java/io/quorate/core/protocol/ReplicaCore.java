@@ -6,44 +6,58 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 
 /**
- * All decisions of one replica, and no IO: no clock, thread, socket, file or randomness of its own.
- * Confined to its loop. The same inputs give the same effects, in production and in the simulator.
+ * The protocol logic of one replica, as a deterministic state machine. A core has no clock, thread,
+ * socket, file or randomness of its own, so the same inputs produce the same outputs in production
+ * and in the simulator.
+ * <p>Only the replica loop may call it.
  */
 public interface ReplicaCore {
 
-  /** Takes up what the disk holds; called once, before the first step. */
+  /**
+   * Restores the state recovered from disk. Called once, before the first step.
+   */
   void restore(DurableState state, Now now, Effects out);
 
-  /** Reacts to one event. Effects are carried out in the order in which they were given. */
+  /**
+   * Handles one protocol input. The runtime executes the outputs in order.
+   */
   void step(Event event, Now now, Effects out);
 
-  /** Monotonic time at which {@link Event.Tick} is due; {@link Long#MAX_VALUE} when none is. */
+  /**
+   * Returns the monotonic time of the next {@link Event.Tick}, or {@link Long#MAX_VALUE} if none is
+   * needed.
+   */
   long deadlineNanos();
 
-  /** So many commands wait to be submitted; told before {@link #saturated} is asked. */
+  /**
+   * Reports how many commands are waiting to be submitted. Called before {@link #saturated}.
+   */
   default void gathered(int commands) {}
 
   /**
-   * Whether the pipeline is full: the runtime then keeps gathering commands into the open batch
-   * instead of submitting it. Batches so grow with load by themselves. A core that says yes only
-   * for a while has its {@link #deadlineNanos} at the end of that while.
-   *
-   * @param full whether as much has gathered as one batch may hold
+   * Returns true if the pipeline is full. The runtime then keeps adding commands to the open batch
+   * instead of submitting it, so batches grow with load. A core that delays a batch for a fixed
+   * time must return the end of that time from {@link #deadlineNanos}.
+   * @param full whether the open batch has reached its limit
    */
   boolean saturated(boolean full, Now now);
 
   /**
-   * Of a leader: what elsewhere is so full that nothing can be committed, such as the disks of too
-   * many others, and what would mend it, for people; empty if nothing is. Commands are refused
-   * meanwhile.
+   * Returns the problem and the fix if the leader cannot commit because remote storage is full,
+   * such as the disks of too many followers. Otherwise returns an empty string. The runtime rejects
+   * commands while it is not empty.
    */
   default String withoutRoom() {
     return "";
   }
 
-  /** The recent end of the log; to be read on the loop only. */
+  /**
+   * Returns the in-memory tail of the log. Only the replica loop may read it.
+   */
   LogView log();
 
-  /** An immutable picture for metrics, administration and invariants. */
+  /**
+   * Returns an immutable status for metrics, administration and invariant checks.
+   */
   ReplicaStatus status();
 }

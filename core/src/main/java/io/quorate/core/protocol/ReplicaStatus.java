@@ -11,17 +11,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's own view of itself at one instant.
- *
- * @param phase the protocol's own word for its state, such as {@code "pre-candidate"}
+ * The protocol state of a replica at one point in time.
+ * @param phase the protocol's name for the state, such as {@code "pre-candidate"}
  * @param roleReason why the role last changed
- * @param firstSlot first slot in the log
- * @param lastSlot last slot in the log
- * @param durableSlot last slot that is durable here
- * @param commitSlot last slot known to be committed
- * @param peers what a leader knows of the others; empty elsewhere
- * @param details what only this protocol knows of itself, for people: names in lower case with
- *     underscores, values as text. Never null, often empty; not to be changed
+ * @param firstSlot the first slot in the log
+ * @param lastSlot the last slot in the log
+ * @param durableSlot the last slot that is durable on this replica
+ * @param commitSlot the last slot known to be committed
+ * @param peers the leader's view of its followers; empty on other replicas
+ * @param details protocol-specific diagnostics with snake_case keys; may be empty, and must not be
+ * modified
  */
 public record ReplicaStatus(
     NodeId self,
@@ -37,12 +36,14 @@ public record ReplicaStatus(
     List<Peer> peers,
     SortedMap<String, String> details) {
   /**
-   * Phase of a replica that must take no part in its group until an operator has mended it; its
-   * role is {@link Role#RECOVERING}.
+   * The phase of a replica that is excluded from its group until an operator repairs it. Its role
+   * is {@link Role#RECOVERING}.
    */
   public static final String ASIDE = "aside";
 
-  /** A view of a protocol that has nothing to add. */
+  /**
+   * Creates a status without details.
+   */
   public ReplicaStatus(
       NodeId self,
       Role role,
@@ -71,11 +72,10 @@ public record ReplicaStatus(
   }
 
   /**
-   * What a leader knows of one other replica.
-   *
-   * @param mode the protocol's word for how it is being fed
-   * @param matchSlot last slot known to be durable there
-   * @param silentNanos time since it was last heard
+   * The leader's view of one follower.
+   * @param mode the protocol's name for the replication state
+   * @param matchSlot the last slot known to be durable on the follower
+   * @param silentNanos the time since the follower's last message
    */
   public record Peer(NodeId node, String mode, long matchSlot, long silentNanos) {}
 }

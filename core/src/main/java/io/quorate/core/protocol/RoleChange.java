@@ -7,15 +7,16 @@ import io.quorate.api.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's place in its group changed.
- *
- * @param epoch Raft term, VR view, S3 epoch
- * @param leader null while none is known
- * @param reason for operators: why it changed
+ * A change of a replica's role, epoch or leader.
+ * @param epoch the Raft term, VR view, Paxos ballot or S3 epoch
+ * @param leader the leader, or null if it is unknown
+ * @param reason the cause of the change, for operators
  */
 public record RoleChange(Role role, long epoch, @Nullable NodeId leader, String reason) {
 
-  /** As people read it: {@code FOLLOWER of n2, epoch 7: heard the leader}. */
+  /**
+   * Returns a description such as {@code FOLLOWER of n2, epoch 7: heard the leader}.
+   */
   @Override
   public String toString() {
     boolean follows = leader != null && role != Role.LEADER;

@@ -9,21 +9,24 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Who a replica is.
- *
- * @param members who counts until the log says otherwise, ascending; none: this replica is to join
- *     a group
- * @param address where others reach this replica, host and port; empty: it is not known
- * @param random seeded; the only randomness that the core may use
+ * The identity and initial membership with which a core is created.
+ * @param members the members in ascending order, used until the log has a configuration; empty if
+ * this replica joins an existing group
+ * @param address the advertised host and port, or empty if unknown
+ * @param random a seeded generator, which is the only randomness that the core may use
  */
 public record Seat(
     GroupId group, NodeId self, List<NodeId> members, String address, RandomGenerator random) {
-  /** Of a replica whose address the others know from elsewhere. */
+  /**
+   * Creates a seat without an advertised address.
+   */
   public Seat(GroupId group, NodeId self, List<NodeId> members, RandomGenerator random) {
     this(group, self, members, "", random);
   }
 
-  /** Refuses a list that would not be the same everywhere. */
+  /**
+   * Checks that the members are sorted, so that all replicas see the same order.
+   */
   public Seat {
     Check.that(
         members.stream().sorted().toList().equals(members),

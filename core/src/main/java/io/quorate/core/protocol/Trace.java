@@ -4,10 +4,15 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
 
-/** What a core has to tell people; the runtime logs it, the simulator records it. */
+/**
+ * A diagnostic message from a core. The runtime logs it, and the simulator records it.
+ */
 public sealed interface Trace {
 
-  /** A legal message that changes nothing: late, repeated, or of another epoch or role. */
+  /**
+   * A valid message was ignored because it was late, duplicated, or meant for another epoch or
+   * role.
+   */
   record Ignored(NodeId from, String message, String why) implements Trace {
     @Override
     public String toString() {
@@ -16,9 +21,8 @@ public sealed interface Trace {
   }
 
   /**
-   * Something worth knowing.
-   *
-   * @param rule the protocol's name for the rule or the place, such as {@code "raft §5.3 conflict"}
+   * A notable protocol step.
+   * @param rule the protocol's name for the rule or step, such as {@code "raft §5.3 conflict"}
    */
   record Noted(String rule, String text) implements Trace {
     @Override

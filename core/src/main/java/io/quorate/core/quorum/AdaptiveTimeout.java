@@ -5,24 +5,26 @@ package io.quorate.core.quorum;
 import io.quorate.core.protocol.Now;
 
 /**
- * For how long a silent leader, or a silent majority, counts as alive. As long as signs of life
- * come on time that is what was configured. Where they come late, because a machine is busy, a line
- * long or a collector at work, it is three times the longest delay seen of late, up to a bound; so
- * nobody has to know in advance how slow the machines will be. Half of what was seen is forgotten
- * in about 20 s.
- *
- * <p>Never shorter than configured: leases and votes rest on that.
+ * An election timeout that adapts to observed heartbeat delays. Followers use it to detect a failed
+ * leader, and the leader uses it to detect a lost quorum.
+ * <p>While heartbeats are on time, the configured timeout applies. If load, network latency or
+ * garbage collection delays them, it grows to the heartbeat interval plus three times the longest
+ * recent delay, up to a limit. Operators therefore need not know in advance how slow the machines
+ * are. The recorded delay decays with a half-life of about 20 s.
+ * <p>The timeout is never shorter than configured, because leases and votes rely on that.
  */
 public final class AdaptiveTimeout {
   private static final long DELAYS_BORNE = 3;
   private static final long SECOND = 1_000_000_000;
 
-  /** Seconds after which nothing is left of the longest delay. */
+  /**
+   * The number of seconds after which a recorded delay has fully decayed.
+   */
   private static final long FORGOTTEN_AFTER = 900;
 
   /**
-   * For so long after the first sign of life, delays are those of processes that load their code.
-   * They say nothing of the machines, and are borne only until as long again has shown those.
+   * The warm-up period after the first heartbeat. Delays in this period come from class loading, so
+   * they are discarded after a second period of the same length.
    */
   private static final long START_NANOS = 3 * SECOND;
 
@@ -37,12 +39,11 @@ public final class AdaptiveTimeout {
   private long longestSinceStartNanos;
 
   /**
-   * Knows of no delays yet.
-   *
-   * @param minNanos shortest wait
-   * @param maxNanos longest wait while signs of life come on time; waits are drawn between the two
-   * @param mostNanos what the longest wait may grow to
-   * @param intervalNanos how far apart signs of life should be
+   * Creates a timeout with no recorded delays.
+   * @param minNanos the lower bound of the randomized timeout
+   * @param maxNanos its upper bound while heartbeats are on time
+   * @param mostNanos the limit to which the upper bound may grow
+   * @param intervalNanos the expected heartbeat interval
    */
   public AdaptiveTimeout(long minNanos, long maxNanos, long mostNanos, long intervalNanos) {
     this.minNanos = minNanos;
@@ -52,8 +53,8 @@ public final class AdaptiveTimeout {
   }
 
   /**
-   * Two signs of life were so far apart. The first ones are those of processes that have just
-   * started, and are slow: it takes a while until they are expected on time.
+   * Records the time between two heartbeats. The first call always assumes a delay, because
+   * processes are slow just after startup.
    */
   public void heard(long apartNanos, Now now) {
     long late = apartNanos - intervalNanos;
@@ -71,31 +72,39 @@ public final class AdaptiveTimeout {
   }
 
   /**
-   * Whether a timer that ended at {@code dueNanos} says nothing, because this replica itself could
-   * not run in time: what it should have heard may still wait to be read.
+   * Returns true if this replica handled the timer due at {@code dueNanos} too late to trust it.
+   * The expected messages may have arrived and still be unread.
    */
   public boolean overslept(long dueNanos, Now now) {
     return now.monotonicNanos() - dueNanos > intervalNanos / 2;
   }
 
-  /** The shortest wait by now. */
+  /**
+   * Returns the current lower bound of the timeout.
+   */
   public long minNanos(Now now) {
     fade(now.monotonicNanos());
     long wanted = intervalNanos + DELAYS_BORNE * lateNanos;
     return Math.max(minNanos, Math.min((long) (mostNanos / spread), wanted));
   }
 
-  /** The longest wait by now. */
+  /**
+   * Returns the current upper bound of the timeout.
+   */
   public long maxNanos(Now now) {
     return (long) (minNanos(now) * spread);
   }
 
-  /** What the longest wait may grow to. */
+  /**
+   * Returns the limit to which the upper bound may grow.
+   */
   public long mostNanos() {
     return mostNanos;
   }
 
-  /** For people: how long it waits, and why. */
+  /**
+   * Describes the current timeout and the reason for any increase.
+   */
   public String describe(Now now) {
     long min = minNanos(now);
     String range = min / 1_000_000 + " to " + maxNanos(now) / 1_000_000 + " ms of silence";

@@ -3,10 +3,9 @@
 package io.quorate.core.quorum;
 
 /**
- * The log that a leader keeps for one follower after a snapshot has arrived there: what was written
- * meanwhile. It is given up when the follower lags twice as far as it did then, so that a slow or
- * dead one fills no disk.
- *
+ * Retains the entries that a follower needs to catch up after receiving a snapshot. They are
+ * released if the follower's lag doubles, so that a slow or dead follower cannot fill the leader's
+ * disk.
  * <p>Rule: Keep the log behind a snapshot that was sent.
  */
 final class CatchUp {
@@ -16,7 +15,9 @@ final class CatchUp {
   private long judgedAt;
   private long lagMax = NONE;
 
-  /** The follower is sent a snapshot of this slot. */
+  /**
+   * Records that a snapshot at this slot is being sent to the follower.
+   */
   void begin(long slot) {
     sent = slot;
     judgedAt = slot;
@@ -24,14 +25,13 @@ final class CatchUp {
   }
 
   /**
-   * Last slot that may be cut; to be asked before each cut, unless the snapshot is still on its
-   * way.
-   *
-   * @param match last slot that the follower has acknowledged
-   * @param newest slot of the leader's newest snapshot
+   * Returns the last slot that may be compacted. Call this before each compaction, unless the
+   * snapshot is still in flight.
+   * @param match the last slot that the follower has acknowledged
+   * @param newest the slot of the leader's newest snapshot
    */
   long pinned(long match, long newest) {
-    // Only a snapshot that is new stands near the end of the log, and tells how far it lags.
+    // Only a new snapshot is close enough to the end of the log to measure the lag.
     if (sent != NONE && newest > judgedAt) {
       judgedAt = newest;
       lagMax = Math.min(lagMax, 2 * (newest - sent));

@@ -5,8 +5,8 @@ package io.quorate.core.quorum;
 import io.quorate.core.protocol.Now;
 
 /**
- * Tells a leader that it has lost its majority, so that it steps down before others wait for it in
- * vain. Lives as long as one leadership.
+ * Detects that a leader has lost its quorum, so that it steps down instead of keeping callers
+ * waiting. Each leadership has its own instance.
  */
 final class CheckQuorum {
   private final AdaptiveTimeout patience;
@@ -14,14 +14,18 @@ final class CheckQuorum {
   private long heardNanos;
   private long excusedNanos = Long.MIN_VALUE;
 
-  /** The leadership begins; those who gave it may take long to answer for the first time. */
+  /**
+   * Starts the check. Voters get the maximum timeout for their first response.
+   */
   CheckQuorum(AdaptiveTimeout patience, Now now) {
     this.patience = patience;
     this.sinceNanos = now.monotonicNanos();
     this.heardNanos = now.monotonicNanos();
   }
 
-  /** Nobody was asked to speak before this instant, see {@link Quiescence}. */
+  /**
+   * Ignores silence up to this time, because the group was idle. See {@link Quiescence}.
+   */
   void excuse(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {
       heardNanos = untilNanos;
@@ -30,11 +34,10 @@ final class CheckQuorum {
   }
 
   /**
-   * Whether a majority has been silent for too long.
-   *
-   * @param quorumHeardNanos by then each of a majority was heard; the beginning of the leadership
-   *     if they were not
-   * @param dueNanos when this was to be asked: whoever asks late may have answers still to read
+   * Returns true if no quorum has responded within the timeout.
+   * @param quorumHeardNanos the latest time since which a quorum has responded, or the start of the
+   * leadership if none has
+   * @param dueNanos when this check was due; if it runs late, responses may still be unread
    */
   boolean isTooLong(long quorumHeardNanos, long dueNanos, Now now) {
     if (quorumHeardNanos > heardNanos) {

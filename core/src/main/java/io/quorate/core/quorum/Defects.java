@@ -7,11 +7,15 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.protocol.Effects;
 import java.util.List;
 
-/** What no replica can get over by itself, and is told to its operator. */
+/**
+ * Checks for faults that a replica cannot recover from without an operator.
+ */
 public final class Defects {
   private Defects() {}
 
-  /** Halts if the log goes on behind a snapshot that is not there; whether that is so. */
+  /**
+   * Halts and returns true if the log has been compacted but its snapshot is missing.
+   */
   public static boolean haltsWithoutSnapshot(DurableState state, Effects out) {
     if (state.snapshot() != null || state.base().slot() == 0) {
       return false;
@@ -24,10 +28,9 @@ public final class Defects {
   }
 
   /**
-   * Halts if nobody can mend the log; whether that is so.
-   *
-   * @param slots that are damaged
-   * @param alone whether this replica is the whole group
+   * Halts and returns true if the log is damaged and there is no peer to repair it from.
+   * @param slots the damaged slots
+   * @param alone whether this replica is the only voter
    */
   public static boolean haltsAlone(List<FaultySlot> slots, boolean alone, Effects out) {
     if (slots.isEmpty() || !alone) {

@@ -18,7 +18,9 @@ public abstract class Follower {
   private long contactNanos;
   private @Nullable SnapshotTransfer transfer;
 
-  /** Creates the record. A new follower counts as just heard. */
+  /**
+   * Creates the record, with the current time as the last contact.
+   */
   protected Follower(NodeId node, Now now) {
     this.node = node;
     this.contactNanos = now.monotonicNanos();
@@ -35,7 +37,9 @@ public abstract class Follower {
     return true;
   }
 
-  /** Returns its name. */
+  /**
+   * Returns the follower's id.
+   */
   public final NodeId node() {
     return node;
   }
@@ -45,7 +49,9 @@ public abstract class Follower {
     return round;
   }
 
-  /** Returns when it was last heard in this epoch. */
+  /**
+   * Returns the time of the last contact in this epoch.
+   */
   public final long contactNanos() {
     return contactNanos;
   }

@@ -13,15 +13,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads on a follower. One of bounded staleness is served while the leader's word is fresh enough;
- * for any other it asks the leader up to which slot it must have applied. One question is under
- * way, and answers all reads that had arrived when it left; later reads wait for the next one. A
- * question is repeated, under a new number, until it is answered or its reads have waited too long.
+ * Handles reads on a follower. A bounded-staleness read is served locally if the known commit slot
+ * is recent enough, and rejected otherwise. For other reads, the follower asks the leader which
+ * slot it must apply first (Raft's ReadIndex).
+ * <p>At most one request is in flight. It covers the reads that arrived before it was sent, and
+ * later reads wait for the next one. A request is retried with a new id until it is answered or its
+ * reads time out.
  */
 public final class ForwardedReads {
-  /** How the leader is asked. */
+  /**
+   * Sends the protocol's read index request.
+   */
   public interface Question {
-    /** Sends the question. */
+    /**
+     * Sends a request to the leader.
+     */
     void ask(NodeId leader, long requestId, Effects out);
   }
 
@@ -36,12 +42,12 @@ public final class ForwardedReads {
   private long repeatAtNanos;
 
   /**
-   * Nothing waits.
-   *
-   * @param question asks the leader
-   * @param patienceNanos after which a read is refused
-   * @param repeatNanos after which a question is repeated
-   * @param firstRequestId random, so that no answer to a question from before a restart fits
+   * Creates an empty queue.
+   * @param question sends requests to the leader
+   * @param patienceNanos the timeout of a read
+   * @param repeatNanos the retry interval
+   * @param firstRequestId a random id, so that replies to requests from before a restart do not
+   * match
    */
   public ForwardedReads(
       Question question, long patienceNanos, long repeatNanos, long firstRequestId) {
@@ -52,10 +58,9 @@ public final class ForwardedReads {
   }
 
   /**
-   * Answers a read, or asks the leader on its behalf, at once or with the next question.
-   *
-   * @param commit last slot known here to be committed
-   * @param staleNanos how old that knowledge may be
+   * Answers or rejects a read, or queues it for the next request to the leader.
+   * @param commit the last slot that this replica knows to be committed
+   * @param staleNanos an upper bound for the age of {@code commit}
    */
   public void onRead(
       long readId,
@@ -101,9 +106,8 @@ public final class ForwardedReads {
   }
 
   /**
-   * Answers the reads of the question under way.
-   *
-   * @return false if the question was repeated or given up meanwhile
+   * Answers the reads covered by the request in flight.
+   * @return false if the reply belongs to a request that has since been retried or abandoned
    */
   public boolean onReply(NodeId from, long answered, long slot, Now now, Effects out) {
     if (asked.isEmpty() || answered != requestId) {
@@ -119,7 +123,9 @@ public final class ForwardedReads {
     return true;
   }
 
-  /** Repeats the question and refuses reads that waited too long. */
+  /**
+   * Rejects reads that have timed out, and retries the request if that is due.
+   */
   public void tick(@Nullable NodeId leader, Now now, Effects out) {
     refuseLate(asked, now, out);
     refuseLate(queued, now, out);
@@ -148,7 +154,9 @@ public final class ForwardedReads {
     reads.subList(0, kept).clear();
   }
 
-  /** When {@link #tick} is due; {@link Long#MAX_VALUE} when nothing waits. */
+  /**
+   * Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no read is waiting.
+   */
   public long deadlineNanos() {
     if (asked.isEmpty() && queued.isEmpty()) {
       return Long.MAX_VALUE;
@@ -163,7 +171,9 @@ public final class ForwardedReads {
     return first;
   }
 
-  /** This replica is becoming the leader itself. */
+  /**
+   * Rejects all waiting reads because this replica is becoming the leader.
+   */
   public void refuseAll(Effects out) {
     Refusal why = Refusal.of(RefusalCode.NOT_READY, "this replica was just elected; ask again");
     for (List<Waiting> reads : List.of(asked, queued)) {

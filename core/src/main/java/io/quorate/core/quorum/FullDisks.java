@@ -8,18 +8,21 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What a leader makes of full disks, its own and those of which it was told. While enough others
- * have room, a member without is spared new entries: what is left there is for votes, and for the
- * time when it is needed. A leader without room lets one of those lead that have some. If too few
- * have any, nothing new is taken.
- *
- * <p>Lives as long as one leadership.
+ * Tracks which members have a full disk, including the leader. Each leadership has its own
+ * instance.
+ * <p>While a quorum has free space, a follower with a full disk gets no new entries. This saves its
+ * reserve for votes and for when the quorum needs it. A leader with a full disk transfers
+ * leadership. If no quorum has space, new commands are rejected.
  */
 final class FullDisks {
 
-  /** Counts members as the protocol does. */
+  /**
+   * The protocol's definition of a commit quorum.
+   */
   interface Quorum {
-    /** Whether the members for which this holds can commit. */
+    /**
+     * Returns true if the matching members form a commit quorum.
+     */
     boolean holds(Predicate<NodeId> members);
   }
 
@@ -28,24 +31,21 @@ final class FullDisks {
   private boolean enough = true;
   private String withoutRoom = "";
 
-  /** All disks have room, as far as is known. */
   FullDisks(NodeId self) {
     this.self = self;
   }
 
   /**
-   * A member, perhaps this one, says whether its disk is full.
-   *
-   * @return whether that is news, so that {@link #count} is due
+   * Records whether a member's disk is full. The member may be the leader.
+   * @return true if the state changed, in which case the caller must call {@link #count}
    */
   boolean hear(NodeId member, boolean isFull) {
     return isFull ? full.add(member) : full.remove(member);
   }
 
   /**
-   * Finds out who is needed.
-   *
-   * @param alive whether another member was heard lately
+   * Recomputes whether the live members with free space form a quorum.
+   * @param alive tests whether a follower has responded recently
    */
   void count(Predicate<NodeId> alive, Quorum quorum) {
     if (full.isEmpty()) {
@@ -69,22 +69,30 @@ final class FullDisks {
                 + ": free some space there";
   }
 
-  /** Whether the disk of a member is full. */
+  /**
+   * Returns true if the member's disk is full.
+   */
   boolean has(NodeId member) {
     return full.contains(member);
   }
 
-  /** Whether a member is to get no entries, because others can commit without it. */
+  /**
+   * Returns true if the member's disk is full and the others can commit without it.
+   */
   boolean spares(NodeId member) {
     return enough && full.contains(member);
   }
 
-  /** Whether another member had better lead: one that has room, and enough others with it. */
+  /**
+   * Returns true if the leader's disk is full and the others can commit without it.
+   */
   boolean yields() {
     return enough && full.contains(self);
   }
 
-  /** Which disks must get room before anything can be committed, for people; empty if none. */
+  /**
+   * Returns a message that lists the full disks that block commits, or an empty string.
+   */
   String withoutRoom() {
     return withoutRoom;
   }

@@ -5,8 +5,8 @@ package io.quorate.core.quorum;
 import io.quorate.core.check.Check;
 
 /**
- * Messages with entries that one follower has not acknowledged: last slot and bytes of each, in
- * order.
+ * The flow control window for one follower. It records the last slot and the size of each
+ * unacknowledged replication message, in send order.
  */
 public final class InFlight {
   private final long[] lastSlots;
@@ -16,22 +16,31 @@ public final class InFlight {
   private int count;
   private long bytes;
 
-  /** More than this, or than a quarter of the bound, holds up what comes behind on a slow line. */
+  /**
+   * A backlog above this size, or above a quarter of the byte limit, delays later messages on a
+   * slow link.
+   */
   private static final long CROWD_BYTES = 64 << 10;
 
-  /** Bounds, of which the second may be exceeded by one message. */
+  /**
+   * Creates an empty window. The byte limit may be exceeded by one message.
+   */
   public InFlight(int messagesMax, long bytesMax) {
     this.lastSlots = new long[messagesMax];
     this.sizes = new long[messagesMax];
     this.bytesMax = bytesMax;
   }
 
-  /** Whether another message must wait. One always may fly, however large. */
+  /**
+   * Returns true if the next message must wait. An empty window accepts a message of any size.
+   */
   public boolean full() {
     return count == lastSlots.length || (count > 0 && bytes >= bytesMax);
   }
 
-  /** A message left. */
+  /**
+   * Records a sent message.
+   */
   public void add(long lastSlot, long sizeBytes) {
     Check.that(count < lastSlots.length, "%s messages are in flight already", count);
     int at = (first + count) % lastSlots.length;
@@ -41,7 +50,9 @@ public final class InFlight {
     bytes += sizeBytes;
   }
 
-  /** Everything up to {@code slot} has arrived. */
+  /**
+   * Removes the messages that end at or before {@code slot}.
+   */
   public void acknowledge(long slot) {
     while (count > 0 && lastSlots[first] <= slot) {
       bytes -= sizes[first];
@@ -50,24 +61,32 @@ public final class InFlight {
     }
   }
 
-  /** Forgets all of them. */
+  /**
+   * Empties the window.
+   */
   public void clear() {
     first = 0;
     count = 0;
     bytes = 0;
   }
 
-  /** How many there are. */
+  /**
+   * Returns the number of messages in flight.
+   */
   public int count() {
     return count;
   }
 
-  /** Whether a sign of life must go ahead of them, lest the sender look dead. */
+  /**
+   * Returns true if the backlog is so large that heartbeats must overtake it to arrive in time.
+   */
   public boolean isCrowd() {
     return isCrowd(bytes);
   }
 
-  /** The same of so many bytes, whether they are counted here or not. */
+  /**
+   * Returns true if heartbeats must overtake a backlog of the given size.
+   */
   public boolean isCrowd(long ofBytes) {
     return ofBytes > Math.min(CROWD_BYTES, bytesMax / 4);
   }

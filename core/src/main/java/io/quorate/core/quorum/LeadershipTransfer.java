@@ -12,15 +12,20 @@ import io.quorate.core.protocol.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one leader lets a certain other replica lead (Raft dissertation §3.10): it proposes nothing
- * more, waits until that one has the whole log, and tells it to take over. How it is told is the
- * protocol's. One attempt at a time; what comes to nothing ends after a while.
+ * The state of a leadership transfer (Raft dissertation §3.10). The leader stops proposing, waits
+ * until the target has the whole log, and tells it to take over with a protocol-specific message.
+ * Only one transfer runs at a time, and it is abandoned after a timeout.
  */
 final class LeadershipTransfer {
-  /** The leader itself is not fit to lead, because of its disk: no operator waits. */
+  /**
+   * The request id of a transfer that the leader starts because of its own disk. No operator is
+   * waiting.
+   */
   static final long UNASKED = -1;
 
-  /** The leader leaves the group; tried again if it comes to nothing. */
+  /**
+   * The request id of a transfer by a leader that is being removed. It is retried if it fails.
+   */
   static final long LEAVING = -2;
 
   private final String rule;
@@ -31,22 +36,25 @@ final class LeadershipTransfer {
   private boolean told;
 
   /**
-   * Nothing is handed over yet.
-   *
-   * @param rule what the protocol calls it, for traces
-   * @param patienceNanos how long the target may take
+   * Creates an instance with no transfer in progress.
+   * @param rule the protocol's name for leadership transfer in traces
+   * @param patienceNanos the timeout of a transfer
    */
   LeadershipTransfer(String rule, long patienceNanos) {
     this.rule = rule;
     this.patienceNanos = patienceNanos;
   }
 
-  /** Whether somebody is to take over, so that nothing may be proposed. */
+  /**
+   * Returns true during a transfer, when nothing may be proposed.
+   */
   boolean isRunning() {
     return target != null;
   }
 
-  /** What callers are told meanwhile; null if nothing is handed over. */
+  /**
+   * Returns the refusal for proposals during a transfer, or null if none is in progress.
+   */
   @Nullable Refusal refusal() {
     NodeId next = target;
     return next == null
@@ -55,10 +63,9 @@ final class LeadershipTransfer {
   }
 
   /**
-   * An operator asks for a handover.
-   *
-   * @param wanted null: to whoever is fit
-   * @return whether it is to be begun; if not, the operator is answered
+   * Checks an operator's transfer request.
+   * @param wanted the target, or null for the best successor
+   * @return true if the transfer should start; otherwise the request has been answered
    */
   boolean isGranted(long request, NodeId self, @Nullable NodeId wanted, Effects out) {
     if (self.equals(wanted)) {
@@ -74,9 +81,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * There is no voter to take over.
-   *
-   * @param wanted whom the operator asked for; null: whoever is fit
+   * Rejects a request because there is no eligible target.
+   * @param wanted the requested target, or null if none was specified
    */
   static void refuse(long request, @Nullable NodeId wanted, Effects out) {
     out.adminDone(
@@ -89,9 +95,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Begins.
-   *
-   * @param request of the operator who asked; else {@link #UNASKED} or {@link #LEAVING}
+   * Starts a transfer.
+   * @param request the operator's request id, {@link #UNASKED} or {@link #LEAVING}
    */
   void begin(NodeId to, long request, Now now, Effects out) {
     Check.that(target == null, "a second handover is begun");
@@ -102,26 +107,31 @@ final class LeadershipTransfer {
     out.trace(new Trace.Noted(rule, "handing leadership over to " + to));
   }
 
-  /** Who is to be told to take over, once it has the whole log; null if nobody is. */
+  /**
+   * Returns the target if it has not yet been told to take over, otherwise null.
+   */
   @Nullable NodeId awaited() {
     return told ? null : target;
   }
 
-  /** It has the whole log, and is told. */
+  /**
+   * Records that the target has caught up and is being told to take over.
+   */
   void tell() {
     Check.that(target != null && !told, "the target of a handover is told once");
     told = true;
   }
 
-  /** Who was told to take over; null if nobody was. */
+  /**
+   * Returns the target if it has been told to take over, otherwise null.
+   */
   @Nullable NodeId successor() {
     return told ? target : null;
   }
 
   /**
-   * Gives an attempt up that takes too long.
-   *
-   * @return whether it was one of a leader that is not fit to lead
+   * Abandons the transfer if it has timed out.
+   * @return true if it was abandoned and had been started because of the leader's disk
    */
   boolean endIfLate(Now now, Effects out) {
     NodeId late = target;
@@ -139,7 +149,9 @@ final class LeadershipTransfer {
     return requestId == UNASKED;
   }
 
-  /** The leadership ends, for whatever reason. */
+  /**
+   * Ends the transfer and answers any waiting operator when the leader steps down.
+   */
   void end(Effects out) {
     if (target != null && requestId >= 0) {
       out.adminDone(

@@ -14,30 +14,39 @@ import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one leadership changes the members of its group: what is granted, which configuration comes
- * next, and when. The protocol says what that configuration needs to be committed.
- *
- * <p>Rule: Finish one change before the next. So there is at most one configuration in the log that
- * is not committed.
+ * Drives membership changes on the leader: validates requests and decides when to append the next
+ * configuration. The protocol defines the quorum that commits it.
+ * <p>Rule: Finish one change before the next. The log therefore has at most one uncommitted
+ * configuration.
  */
 final class MembershipChange {
   private static final long NOBODY = -1;
 
   /** The leader's view of its log and its followers. */
   interface LeaderContext {
-    /** The configurations in its log. */
+    /**
+     * Returns the configurations in the leader's log.
+     */
     ConfigurationHistory configurations();
 
-    /** Last slot known to be committed. */
+    /**
+     * Returns the last slot known to be committed.
+     */
     long commit();
 
-    /** Last slot of the log. */
+    /**
+     * Returns the last slot of the log.
+     */
     long lastSlot();
 
-    /** Last slot that a replica has durably; 0 for one that is not known. */
+    /**
+     * Returns the last slot that is durable on a replica, or 0 if the replica is unknown.
+     */
     long match(NodeId node);
 
-    /** Whether a replica was heard just now, the leader itself included. */
+    /**
+     * Returns true if the replica is the leader or has responded recently.
+     */
     boolean isAlive(NodeId node, Now now);
   }
 
@@ -46,9 +55,8 @@ final class MembershipChange {
   private long asked = NOBODY;
 
   /**
-   * Of one leadership.
-   *
-   * @param lagMax how many slots any follower may lag under load
+   * Creates an instance for one leadership.
+   * @param lagMax how many slots a healthy follower may lag under load
    */
   MembershipChange(LeaderContext leader, long lagMax) {
     this.leader = leader;
@@ -56,9 +64,8 @@ final class MembershipChange {
   }
 
   /**
-   * Why a change is not granted now; null if it is.
-   *
-   * @param ready whether the leader may begin one, as far as its leadership goes
+   * Returns the reason for rejecting a change, or null if it can start.
+   * @param ready whether the leader's own state allows a change
    */
   @Nullable Refusal refusal(ChangeRequest wanted, boolean ready, Now now) {
     if (!ready) {
@@ -81,7 +88,9 @@ final class MembershipChange {
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 
-  /** What is to be in force first; the operator is answered once that is committed. */
+  /**
+   * Returns the first configuration of a change. The operator is answered once it is committed.
+   */
   Configuration begin(long requestId, ChangeRequest wanted) {
     asked = requestId;
     return ChangeRules.begun(leader.configurations().current(), wanted.change());
@@ -92,8 +101,7 @@ final class MembershipChange {
   }
 
   /**
-   * What follows by itself on the configuration in force, old and new voters deciding together;
-   * null if nothing does, or not yet.
+   * Returns the configuration that enters or leaves joint consensus, or null if no step is due.
    */
   @Nullable Configuration next(Now now) {
     if (!isCommitted()) {
@@ -105,7 +113,10 @@ final class MembershipChange {
         : ChangeRules.next(current, node -> hasCaughtUp(node, now));
   }
 
-  /** It has the log up to where it was taken in, and lags no more than any follower may. */
+  /**
+   * Returns true if the replica is alive, has the current configuration entry and is within the lag
+   * limit.
+   */
   private boolean hasCaughtUp(NodeId node, Now now) {
     long match = leader.match(node);
     return leader.isAlive(node, now)
@@ -113,7 +124,9 @@ final class MembershipChange {
         && leader.lastSlot() - match <= lagMax;
   }
 
-  /** Answers the operator once the change stands in the log for good. */
+  /**
+   * Answers the operator if the change is committed.
+   */
   void answer(Effects out) {
     if (asked != NOBODY && isCommitted()) {
       out.adminDone(asked, null);
@@ -121,7 +134,10 @@ final class MembershipChange {
     }
   }
 
-  /** The leadership ends: whether the change survives, the next one knows. */
+  /**
+   * Reports a pending change as indeterminate when the leader steps down. The next leader may still
+   * commit it.
+   */
   void end(Effects out) {
     if (asked != NOBODY) {
       out.adminDone(

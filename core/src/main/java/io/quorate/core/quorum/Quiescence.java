@@ -6,18 +6,21 @@ import io.quorate.core.protocol.Now;
 import java.time.Duration;
 
 /**
- * Lets a group rest that has nothing to tell. After a while without news its leader announces, with
- * each sign of life, a pause before the next one, and nobody's silence counts within a pause. So a
- * process can hold a thousand groups of which most are idle. Any news ends the pause.
- *
- * <p>What a pause hides for as long as it lasts is a leader whose machine vanished; a process that
- * dies is told by its connections. Lives as long as one leadership.
+ * Reduces the heartbeat rate of an idle group, so that one process can host a thousand mostly idle
+ * groups. After a period without activity, each heartbeat announces a pause before the next one.
+ * Timeouts do not run during a pause, and any activity ends it.
+ * <p>A pause delays the detection of a leader whose machine has failed. A crashed process is still
+ * detected through its closed connections. Each leadership has its own instance.
  */
 public final class Quiescence {
-  /** Rests by default: never. */
+  /**
+   * The default, which disables pauses.
+   */
   public static final Duration NONE = Duration.ZERO;
 
-  /** Longest pause: consensus time and clients' patience do not stretch further. */
+  /**
+   * The longest pause that consensus time and client timeouts tolerate.
+   */
   public static final Duration LONGEST = Duration.ofSeconds(5);
 
   private static final int QUIET_INTERVALS = 20;
@@ -29,10 +32,9 @@ public final class Quiescence {
   private long pausedUntilNanos;
 
   /**
-   * A leadership begins, which is news.
-   *
-   * @param pauseNanos to announce; 0: never
-   * @param intervalNanos between signs of life while there is news
+   * Creates an instance for a new leadership, which counts as activity.
+   * @param pauseNanos the pause to announce, or 0 to disable pauses
+   * @param intervalNanos the heartbeat interval of an active group
    */
   public Quiescence(long pauseNanos, long intervalNanos, Now now) {
     this.pauseNanos = pauseNanos;
@@ -42,17 +44,18 @@ public final class Quiescence {
     this.pausedUntilNanos = now.monotonicNanos();
   }
 
-  /** Something happened: the next sign of life comes as usual. */
+  /**
+   * Records activity and ends the current pause.
+   */
   public void end(Now now) {
     newsNanos = now.monotonicNanos();
     pausedUntilNanos = Math.min(pausedUntilNanos, now.monotonicNanos());
   }
 
   /**
-   * Signs of life leave now.
-   *
-   * @param settled whether everybody who lives has all there is, and knows so
-   * @return the pause to announce with them; 0: none
+   * Starts a pause if the group has been idle long enough. Call this when sending heartbeats.
+   * @param settled whether all live followers have the whole log and know that it is committed
+   * @return the pause to announce, or 0 for none
    */
   public long begin(boolean settled, Now now) {
     if (!settled) {
@@ -67,16 +70,17 @@ public final class Quiescence {
     return pauseNanos;
   }
 
-  /** Silence counts from here on at the earliest. */
+  /**
+   * Returns the end of the last pause. Silence before that time does not count towards a timeout.
+   */
   public long pausedUntilNanos() {
     return pausedUntilNanos;
   }
 
   /**
-   * From when on somebody has been silent.
-   *
-   * @param contactNanos when it was last heard: since the last pause was announced, or it is
-   *     missing
+   * Returns the time from which a follower's silence counts towards its timeout.
+   * @param contactNanos the last contact; the pause is excluded only if the follower has responded
+   * since it was announced
    */
   public long silentSinceNanos(long contactNanos) {
     return contactNanos < pausedSinceNanos

@@ -12,27 +12,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Heartbeat rounds of one leader in one epoch. A round that a majority echoes proves that the
- * leader still led when the round began: all reads that had arrived by then are served at the
- * commit slot of that moment, by one round at a time (Raft dissertation §6.4). Rule: Serve a read
- * by a later round.
- *
- * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round began.
+ * Confirms reads with the heartbeat rounds of one leader in one epoch (Raft dissertation §6.4). A
+ * round that a majority echoes proves that this replica was still the leader when the round
+ * started. All reads that had arrived by then are served at the commit slot of that time. Only one
+ * round carries reads at a time. Rule: Serve a read by a later round.
+ * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round started.
  */
 final class ReadRounds {
-  /** Rounds whose time of sending is remembered; older ones count as too long ago to tell. */
+  /**
+   * The number of rounds whose send time is kept. The age of older rounds is unknown.
+   */
   private static final int REMEMBERED = 128;
 
-  /** How another replica is answered. */
+  /**
+   * Sends the protocol's reply to a forwarded read.
+   */
   interface Answers {
     /**
-     * Tells {@code asker} that its question may be served from any state that has applied {@code
-     * slot}.
+     * Tells {@code asker} that its read may be served from any state that has applied {@code slot}.
      */
     void answer(NodeId asker, long requestId, long slot, Effects out);
   }
 
-  /** A read of this replica, or a question of another one. */
+  /**
+   * A forwarded read, or a local one if {@code asker} is null.
+   */
   private record Waiting(@Nullable NodeId asker, long id) {}
 
   private final long[] sentNanos = new long[REMEMBERED];
@@ -47,22 +51,25 @@ final class ReadRounds {
   private long leaseNanos;
 
   /**
-   * No round yet.
-   *
-   * @param leaseNanos how long nobody else can lead after a round that a majority echoed; 0 if that
-   *     is not to be relied on
+   * Creates an instance with no rounds.
+   * @param leaseNanos how long no other replica can lead after the start of a confirmed round, or 0
+   * to disable leases
    */
   ReadRounds(Answers answers, long leaseNanos) {
     this.answers = answers;
     this.leaseNanos = leaseNanos;
   }
 
-  /** Number of the last round that was begun. */
+  /**
+   * Returns the number of the last round that was started.
+   */
   long round() {
     return round;
   }
 
-  /** Answers a read of this replica, or lets it wait for a round, which may be wanted then. */
+  /**
+   * Answers or queues a local read. The caller must then check whether a round is needed.
+   */
   void onRead(long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
     if (servable && servesAtOnce(consistency, nowNanos)) {
       answerNow(readId, consistency, commit, nowNanos, out);
@@ -82,31 +89,37 @@ final class ReadRounds {
   }
 
   /**
-   * Another replica was asked to take over. That message may arrive late, so there is no lease any
-   * more in this epoch.
+   * Disables the lease for the rest of this epoch. Call this when telling another replica to take
+   * over, because that message may arrive arbitrarily late.
    */
   void forfeitLease() {
     leaseNanos = 0;
   }
 
-  /** Queues the question of another replica. */
+  /**
+   * Queues a read that a follower has forwarded.
+   */
   void addAsked(NodeId asker, long requestId) {
     queued.add(new Waiting(asker, requestId));
   }
 
-  /** Whether reads wait that can be served, and no round is under way for others. */
+  /**
+   * Returns true if reads are enabled, some are queued, and none are in flight.
+   */
   boolean wantsRound() {
     return servable && flying.isEmpty() && !queued.isEmpty();
   }
 
-  /** Whether {@link #becomeServable} was called. */
+  /**
+   * Returns true if {@link #becomeServable} has been called.
+   */
   boolean isServable() {
     return servable;
   }
 
   /**
-   * Everything that earlier leaders may have acknowledged is committed: from now on the commit slot
-   * is not behind what earlier leaders acknowledged.
+   * Enables reads. Call this once the commit slot covers everything that earlier leaders may have
+   * acknowledged.
    */
   void becomeServable() {
     servable = true;
@@ -125,7 +138,9 @@ final class ReadRounds {
     }
   }
 
-  /** A majority has echoed {@code reached}: answers the reads that waited for it. */
+  /**
+   * Records that a majority has echoed round {@code reached}, and answers the reads waiting for it.
+   */
   void confirm(long reached, Effects out) {
     Check.that(reached <= round, "round %s was echoed, the last is %s", reached, round);
     confirmed = Math.max(confirmed, reached);
@@ -144,8 +159,8 @@ final class ReadRounds {
   }
 
   /**
-   * At most how long ago a majority confirmed that the leader's commit slot was the latest; {@link
-   * Long#MAX_VALUE} if that is not known.
+   * Returns an upper bound for the time since a majority confirmed this leader, or {@link
+   * Long#MAX_VALUE} if it is unknown.
    */
   long confirmedAgeNanos(long nowNanos) {
     return !servable || confirmed == 0 || round - confirmed >= REMEMBERED
@@ -154,8 +169,8 @@ final class ReadRounds {
   }
 
   /**
-   * Answers a read that needs no round of its own. One of bounded staleness only for as long as the
-   * last round is recent enough for it.
+   * Answers a read without a new round. For bounded staleness, the answer expires when the last
+   * confirmed round becomes too old.
    */
   private void answerNow(
       long readId, ReadConsistency consistency, long slot, long nowNanos, Effects out) {
@@ -167,7 +182,10 @@ final class ReadRounds {
     }
   }
 
-  /** The leader steps down: its own reads are refused, others will ask again. */
+  /**
+   * Rejects local reads when the leader steps down. Forwarded reads are dropped, since followers
+   * retry them.
+   */
   void refuseAll(Refusal why, Effects out) {
     for (List<Waiting> reads : List.of(flying, queued)) {
       for (Waiting read : reads) {

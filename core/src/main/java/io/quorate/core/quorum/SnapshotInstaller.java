@@ -11,14 +11,19 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import java.util.function.BiConsumer;
 
-/** Receives a snapshot from the leader and restarts the log behind it (Raft paper §7). */
+/**
+ * Receives a snapshot from the leader and restarts the log after it (Raft paper §7).
+ */
 public final class SnapshotInstaller {
   /** A log that a snapshot alone can replace. VSR's cannot: it also needs the log of the view. */
   public interface Log extends ReplicaLog {
     /** Returns true if an entry of another epoch is known to be committed at the slot. */
     boolean contradicts(long slot, long epoch);
 
-    /** Restarts the log behind a snapshot, but keeps its entries if it has the snapshot's last. */
+    /**
+     * Restarts the log after a snapshot. Keeps the entries if they include the snapshot's last
+     * entry.
+     */
     void beginBehind(SnapshotRef snapshot);
   }
 

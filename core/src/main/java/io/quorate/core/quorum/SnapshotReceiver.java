@@ -10,15 +10,18 @@ import io.quorate.core.protocol.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a snapshot together from its chunks. It can be resumed: whoever sends the same snapshot
- * again, after a loss, a restart or a change of leader, is told where to go on.
- *
+ * Assembles a snapshot from chunks. If the same snapshot is sent again after message loss, a sender
+ * restart or a leader change, the transfer resumes at the current offset.
  * <p>Invariant: at most one chunk is being written.
  */
 public final class SnapshotReceiver {
-  /** How a sender is told. */
+  /**
+   * Sends the protocol's acknowledgement of a chunk.
+   */
   public interface Acks {
-    /** Tells it where the next chunk must begin; what lies before is written. */
+    /**
+     * Acknowledges all bytes before {@code nextOffset} and requests the chunk that starts there.
+     */
     void ack(NodeId sender, String snapshotId, long nextOffset, Effects out);
   }
 
@@ -29,16 +32,18 @@ public final class SnapshotReceiver {
   private boolean writing;
 
   /**
-   * Nothing is being received.
-   *
-   * @param rule what the protocol calls it, for traces
+   * Creates an idle receiver.
+   * @param rule the protocol's name for snapshots in traces
    */
   public SnapshotReceiver(String rule, Acks acks) {
     this.rule = rule;
     this.acks = acks;
   }
 
-  /** Takes a chunk; its sender is told at once where to go on, or once it is written. */
+  /**
+   * Handles a chunk. The sender gets the next offset immediately, or when the pending write
+   * completes.
+   */
   public void onChunk(NodeId from, SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
     long next = take(snapshot, offset, bytes, out);
     if (next >= 0) {
@@ -46,7 +51,9 @@ public final class SnapshotReceiver {
     }
   }
 
-  /** Where the next chunk must begin; −1 if that is told once this or the last one is written. */
+  /**
+   * Returns the offset to request, or -1 if the acknowledgement must wait for a write.
+   */
   private long take(SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
     SnapshotRef current = receiving;
     if (writing) {
@@ -68,10 +75,9 @@ public final class SnapshotReceiver {
   }
 
   /**
-   * A chunk was written: asks for the next.
-   *
-   * @param sender who sends snapshots now; null if that is nobody
-   * @return the snapshot, if this was its last chunk
+   * Requests the next chunk after a write has completed.
+   * @param sender the replica that currently sends snapshots, or null if there is none
+   * @return the snapshot if it is now complete, otherwise null
    */
   public @Nullable SnapshotRef onWritten(
       Event.SnapshotReceived written, @Nullable NodeId sender, Effects out) {

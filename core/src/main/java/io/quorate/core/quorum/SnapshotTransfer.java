@@ -8,9 +8,8 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 
 /**
- * One snapshot on its way to one replica, a chunk at a time: the next is read when the last was
- * acknowledged, and the same again when it was not for too long.
- *
+ * Sends a snapshot to one replica, one chunk at a time. The next chunk is read when the previous
+ * one is acknowledged, and an unacknowledged chunk is resent after a timeout.
  * <p>Invariant: at most one chunk is being read or unacknowledged.
  */
 public final class SnapshotTransfer {
@@ -21,7 +20,9 @@ public final class SnapshotTransfer {
   private boolean reading;
   private long sinceNanos;
 
-  /** Begins with the first chunk. */
+  /**
+   * Starts the transfer by reading the first chunk.
+   */
   public SnapshotTransfer(NodeId to, SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
     this.to = to;
     this.snapshot = snapshot;
@@ -29,7 +30,9 @@ public final class SnapshotTransfer {
     read(now, out);
   }
 
-  /** What is being sent. */
+  /**
+   * Returns the snapshot being sent.
+   */
   public SnapshotRef snapshot() {
     return snapshot;
   }
@@ -40,17 +43,27 @@ public final class SnapshotTransfer {
     out.readSnapshot(to, snapshot, offset, chunkBytes);
   }
 
-  /** What is to be done with bytes that were read. */
+  /**
+   * The outcome of reading a chunk.
+   */
   public enum Read {
-    /** Nothing: they were not asked for, or not any more. */
+    /**
+     * The chunk is unexpected or outdated, and must be ignored.
+     */
     NOT_AWAITED,
-    /** The snapshot is no longer there. */
+    /**
+     * The snapshot no longer exists.
+     */
     GONE,
-    /** They are the next chunk: send them. */
+    /**
+     * The chunk is the next one to send.
+     */
     NEXT
   }
 
-  /** Bytes were read. */
+  /**
+   * Classifies a chunk that was read from disk.
+   */
   public Read onRead(long readOffset, byte[] bytes, Now now) {
     if (!reading || readOffset != offset) {
       return Read.NOT_AWAITED;
@@ -61,10 +74,9 @@ public final class SnapshotTransfer {
   }
 
   /**
-   * Goes on where the receiver says. Not a second time for the same place, which would only send
-   * the same chunk twice; {@link #tick} sees to losses.
-   *
-   * @return false if the answer is about another snapshot or changes nothing
+   * Continues at the offset that the receiver requests. A duplicate acknowledgement is ignored to
+   * avoid sending a chunk twice; {@link #tick} handles lost chunks.
+   * @return false if the acknowledgement was ignored
    */
   public boolean onAck(String snapshotId, long nextOffset, Now now, Effects out) {
     if (!snapshotId.equals(snapshot.id())
