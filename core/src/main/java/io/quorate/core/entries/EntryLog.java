@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The log of one replica, with its durable and commit positions. {@link #flush} combines the
  * buffered changes and the protocol's hard state into one write, and holds back dependent messages
  * until that write is durable. The protocol decides when to truncate or compact.
+ *
  * <p>Invariants: base ≤ commit ≤ last; durable ≤ last; commit never decreases.
  */
 public final class EntryLog {
@@ -56,6 +57,7 @@ public final class EntryLog {
 
   /**
    * Creates an empty log.
+   *
    * @param founders the initial members, used until the log or a snapshot has a configuration
    * @param windowBytesMax how many bytes of the tail to keep in memory
    */
@@ -97,86 +99,62 @@ public final class EntryLog {
     committedBefore = 0;
   }
 
-  /**
-   * Returns the in-memory tail of the log.
-   */
+  /** Returns the in-memory tail of the log. */
   public LogView window() {
     return tail;
   }
 
-  /**
-   * Returns the position before the first entry.
-   */
+  /** Returns the position before the first entry. */
   public LogBase base() {
     return base;
   }
 
-  /**
-   * Returns the last slot, or the base's slot if there is no entry.
-   */
+  /** Returns the last slot, or the base's slot if there is no entry. */
   public long last() {
     return epochs.lastSlot();
   }
 
-  /**
-   * Returns the epoch of the last slot.
-   */
+  /** Returns the epoch of the last slot. */
   public long lastEpoch() {
     return epochs.lastEpoch();
   }
 
-  /**
-   * Returns the index of the next entry's first command.
-   */
+  /** Returns the index of the next entry's first command. */
   public long nextIndex() {
     return lastIndex + 1;
   }
 
-  /**
-   * Returns the earliest consensus time of the next entry.
-   */
+  /** Returns the earliest consensus time of the next entry. */
   public long timeFloorNanos() {
     return timeFloorNanos;
   }
 
-  /**
-   * Returns the chain hash of the last slot.
-   */
+  /** Returns the chain hash of the last slot. */
   public ChainHash lastHash() {
     return tail.lastHash();
   }
 
-  /**
-   * Returns true if the log or its base has the slot.
-   */
+  /** Returns true if the log or its base has the slot. */
   public boolean has(long slot) {
     return epochs.has(slot);
   }
 
-  /**
-   * Returns true if the log or its base has an entry of this epoch at the slot.
-   */
+  /** Returns true if the log or its base has an entry of this epoch at the slot. */
   public boolean matches(long slot, long epochThere) {
     return epochs.has(slot) && epochs.epochAt(slot) == epochThere;
   }
 
-  /**
-   * Returns the epoch of a slot for which {@link #has} is true.
-   */
+  /** Returns the epoch of a slot for which {@link #has} is true. */
   public long epochAt(long slot) {
     return epochs.epochAt(slot);
   }
 
-  /**
-   * Returns the first slot of the run of same-epoch entries that contains this slot.
-   */
+  /** Returns the first slot of the run of same-epoch entries that contains this slot. */
   public long firstSlotOfRun(long slot) {
     return epochs.firstSlotOfRun(slot);
   }
 
-  /**
-   * Returns the chain hash of a slot, or null if it is not in memory.
-   */
+  /** Returns the chain hash of a slot, or null if it is not in memory. */
   public @Nullable ChainHash hashAt(long slot) {
     if (slot == base.slot()) {
       return base.hash();
@@ -196,9 +174,7 @@ public final class EntryLog {
     return damaged == null ? null : damaged.hash();
   }
 
-  /**
-   * Returns the configurations in this log, committed or not.
-   */
+  /** Returns the configurations in this log, committed or not. */
   public ConfigurationHistory configurations() {
     return configurations;
   }
@@ -211,30 +187,22 @@ public final class EntryLog {
     return Math.min(durable, soundThrough());
   }
 
-  /**
-   * Returns the slot before the first damaged entry that is not known to be committed.
-   */
+  /** Returns the slot before the first damaged entry that is not known to be committed. */
   public long soundThrough() {
     return faulty().firstFrom(everCommitted() + 1) - 1;
   }
 
-  /**
-   * Returns the last slot that was written durably, even if it is damaged now.
-   */
+  /** Returns the last slot that was written durably, even if it is damaged now. */
   public long written() {
     return durable;
   }
 
-  /**
-   * Returns the entries that are damaged on this disk.
-   */
+  /** Returns the entries that are damaged on this disk. */
   public FaultySlots faulty() {
     return repairs.faulty();
   }
 
-  /**
-   * Returns true if a configuration entry was unreadable at startup and is not yet repaired.
-   */
+  /** Returns true if a configuration entry was unreadable at startup and is not yet repaired. */
   public boolean membersUnread() {
     return membersUnreadThrough(last());
   }
@@ -268,9 +236,7 @@ public final class EntryLog {
     }
   }
 
-  /**
-   * Replaces a damaged entry. Returns false if this is not the entry that was damaged.
-   */
+  /** Replaces a damaged entry. Returns false if this is not the entry that was damaged. */
   public boolean repair(Entry entry) {
     boolean wasDamaged = repairs.putBack(entry);
     if (wasDamaged && entry.kind() == EntryKind.CONFIGURATION) {
@@ -279,16 +245,15 @@ public final class EntryLog {
     return wasDamaged;
   }
 
-  /**
-   * Returns the last slot known to be committed.
-   */
+  /** Returns the last slot known to be committed. */
   public long commit() {
     return commit;
   }
 
   /**
-   * Returns the last slot known to be committed, including commits recorded before a restart. Rule:
-   * Remember what is committed.
+   * Returns the last slot known to be committed, including commits recorded before a restart.
+   *
+   * <p>Rule: Remember what is committed.
    */
   public long everCommitted() {
     return Math.max(commit, committedBefore);
@@ -300,9 +265,7 @@ public final class EntryLog {
     commit = slot;
   }
 
-  /**
-   * Appends an entry.
-   */
+  /** Appends an entry. */
   public void append(Entry entry) {
     tail.append(entry);
     epochs.append(entry.slot(), entry.epoch());
@@ -317,6 +280,7 @@ public final class EntryLog {
   /**
    * Removes {@code slot} and all later entries. The caller must append an entry at {@code slot} in
    * the same step.
+   *
    * @param hashBefore the chain hash of the previous slot
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
@@ -334,9 +298,7 @@ public final class EntryLog {
     truncateFrom = slot;
   }
 
-  /**
-   * Removes all entries after the given head.
-   */
+  /** Removes all entries after the given head. */
   public void endAt(LogHead end) {
     truncateFrom(end.slot() + 1, end.hash());
     lastIndex = end.nextIndex() - 1;
@@ -369,6 +331,7 @@ public final class EntryLog {
   /**
    * Continues the log from a complete snapshot. Keeps all entries if the log contains the
    * snapshot's last entry, and otherwise discards them.
+   *
    * @return true if the entries were kept
    */
   public boolean beginBehind(SnapshotRef snapshot) {
@@ -406,9 +369,7 @@ public final class EntryLog {
     releases.add(message);
   }
 
-  /**
-   * Returns true if this step has changed any entry.
-   */
+  /** Returns true if this step has changed any entry. */
   public boolean changed() {
     return truncateFrom != 0 || newBase != null || !appended.isEmpty() || repairs.pending();
   }
@@ -416,6 +377,7 @@ public final class EntryLog {
   /**
    * Writes the buffered changes, together with the messages that wait for them. If there are none
    * and the disk is idle, writes the commit marker when it is due.
+   *
    * @param hardState the protocol's hard state, or null if it is unchanged
    */
   public void flush(byte @Nullable [] hardState, Now now, Effects out) {
@@ -449,6 +411,7 @@ public final class EntryLog {
 
   /**
    * Records that all writes up to {@code token} are durable.
+   *
    * @return true if one of them repaired an entry
    */
   public boolean persisted(long token) {
@@ -458,16 +421,12 @@ public final class EntryLog {
     return faulty().persisted(token);
   }
 
-  /**
-   * Returns true if the most recently written hard state is durable.
-   */
+  /** Returns true if the most recently written hard state is durable. */
   public boolean hardStateDurable() {
     return writes.hardStateDurable();
   }
 
-  /**
-   * Returns true if no write is in flight.
-   */
+  /** Returns true if no write is in flight. */
   public boolean idle() {
     return writes.idle();
   }
@@ -480,9 +439,7 @@ public final class EntryLog {
     return writes.oldestNanos();
   }
 
-  /**
-   * Shrinks the in-memory window. Entries stay until they are durable and committed.
-   */
+  /** Shrinks the in-memory window. Entries stay until they are durable and committed. */
   public void evict() {
     tail.evict(Math.min(durable, commit));
   }

@@ -3,31 +3,31 @@
 package io.quorate.core.greeting;
 
 /**
- * Whether the sender takes the receiver for a member of the group.
+ * The part of a handshake that states whether the sender considers the receiver a member.
  *
- * @param slot of the last change of the members that the sender knows to be committed; 0: none
- * @param line which of several groups of one name the sender belongs to: 0 for the one that was
- *     founded, and a number of its own for each that was made of a survivor by force
+ * @param slot the slot of the last membership change that the sender knows to be committed, or 0
+ * @param line the sender's lineage: 0 for the original group, and a distinct number after each
+ *     forced recovery
  */
 public record Admission(long slot, Word word, long line) {
-  /** Of a release that does not tell, and cannot change members. */
+  /** The value for an earlier release that does not support membership changes. */
   public static final Admission UNTOLD = new Admission(0, Word.UNTOLD, 0);
 
-  /** What the receiver is to the sender. */
+  /** The receiver's membership status, according to the sender. */
   public enum Word {
-    /** It does not say. */
+    /** The sender does not report a status. */
     UNTOLD,
-    /** It cannot judge: the sender is no member itself, or not yet. */
+    /** The sender cannot decide, because it is not a confirmed member itself. */
     UNDECIDED,
-    /** No member. */
+    /** The receiver is not a member. */
     STRANGER,
-    /** A member, if what the log says last is committed. */
+    /** The receiver is a member only in a configuration that is not yet committed. */
     EXPECTED,
-    /** A member. */
+    /** The receiver is a member. */
     MEMBER
   }
 
-  /** Whether the receiver belongs to the group, or is about to. */
+  /** Returns true unless the sender reports that the receiver is not a member. */
   public boolean admits() {
     return word != Word.STRANGER;
   }

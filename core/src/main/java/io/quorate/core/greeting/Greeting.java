@@ -7,16 +7,16 @@ import io.quorate.core.group.GroupIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What two replicas tell each other before anything else.
+ * The handshake that two replicas exchange before any other message.
  *
- * @param starts of the sender; none: it is of a release that does not tell
- * @param recovering whether the sender takes no part until the others have brought it up to date
- * @param lastSlot end of the sender's log when it started; {@link Long#MAX_VALUE}: it knows that
- *     some of it may be missing, and takes care of that itself
- * @param receiver what the sender remembers of the receiver; null: it never met it
- * @param admission whether the sender takes the receiver for a member
+ * @param starts the sender's start history; empty if it does not report one
+ * @param recovering whether the sender is excluded from quorums until it has caught up
+ * @param lastSlot the end of the sender's log at startup, or {@link Long#MAX_VALUE} if it already
+ *     knows that entries may be missing and is recovering them
+ * @param receiver the sender's record of the receiver, or null if they have never connected
+ * @param admission whether the sender considers the receiver a member
  * @param identity the sender's group id
- * @param stateMachine the sender's state machine
+ * @param stateMachine describes the sender's state machine
  */
 public record Greeting(
     Starts starts,
@@ -26,10 +26,10 @@ public record Greeting(
     Admission admission,
     GroupIdentity identity,
     Announcement stateMachine) {
-  /** Of a sender that remembers nothing, not even itself. */
+  /** The handshake of a sender without any stored history. */
   public static final Greeting NOTHING = new Greeting(Starts.NONE, false, 0, null);
 
-  /** Creates a greeting that does not describe the state machine. */
+  /** Creates a handshake that does not describe the state machine. */
   public Greeting(
       Starts starts,
       boolean recovering,
@@ -40,7 +40,7 @@ public record Greeting(
     this(starts, recovering, lastSlot, receiver, admission, identity, Announcement.NONE);
   }
 
-  /** Creates the greeting of a sender that does not know its group id. */
+  /** Creates the handshake of a sender that does not know its group id. */
   public Greeting(
       Starts starts,
       boolean recovering,
@@ -50,12 +50,12 @@ public record Greeting(
     this(starts, recovering, lastSlot, receiver, admission, GroupIdentity.UNKNOWN);
   }
 
-  /** Of a sender that does not tell who is a member. */
+  /** Creates a handshake without membership information. */
   public Greeting(Starts starts, boolean recovering, long lastSlot, @Nullable Met receiver) {
     this(starts, recovering, lastSlot, receiver, Admission.UNTOLD);
   }
 
-  /** Returns this greeting with a description of the state machine. */
+  /** Returns a copy with a description of the state machine. */
   public Greeting with(Announcement announcement) {
     return new Greeting(starts, recovering, lastSlot, receiver, admission, identity, announcement);
   }

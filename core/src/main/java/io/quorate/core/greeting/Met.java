@@ -3,9 +3,9 @@
 package io.quorate.core.greeting;
 
 /**
- * What a replica remembers of another one.
+ * A replica's stored record of a peer.
  *
- * @param last start in which it was met last
- * @param acknowledgedSlot committed slot up to which it is known to have had the log
+ * @param last the peer's start at the last handshake
+ * @param acknowledgedSlot the highest committed slot that the peer is known to have stored
  */
 public record Met(Start last, long acknowledgedSlot) {}

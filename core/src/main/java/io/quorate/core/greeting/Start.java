@@ -3,10 +3,10 @@
 package io.quorate.core.greeting;
 
 /**
- * One start of a replica, as another one remembers it.
+ * Identifies one start of a replica.
  *
- * @param generation of the folder that it started on, see {@link Starts}
- * @param number counts the starts on that folder, from 1
- * @param id random: a copy of the folder that starts as often has other ones
+ * @param generation the generation of its data directory; see {@link Starts}
+ * @param number the count of starts on that directory, beginning at 1
+ * @param id a random value that distinguishes copies of a directory with the same start count
  */
 public record Start(long generation, long number, long id) {}

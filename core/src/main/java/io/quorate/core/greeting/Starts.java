@@ -6,36 +6,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The starts of a replica that its folder knows of, the last ones by their ids.
+ * The start history stored in a replica's data directory.
  *
- * @param generation 0 for the folder of a first start; one that takes the place of a lost disk has
- *     more than the one before
- * @param first number of the start with the first id
- * @param ids of the last starts, oldest first; empty: none is known
+ * @param generation 0 for the original directory; it increases when a lost disk is replaced
+ * @param first the start number that belongs to the first id
+ * @param ids the ids of the most recent starts, oldest first; empty if none is known
  */
 public record Starts(long generation, long first, List<Long> ids) {
-  /** Of how many starts the ids are kept; older ones are believed. */
+  /** The number of start ids that are kept. Older starts are assumed to match. */
   public static final int KEPT_MAX = 256;
 
-  /** No start is known. */
+  /** The empty history. */
   public static final Starts NONE = new Starts(0, 1, List.of());
 
-  /** Keeps its own copy. */
+  /** Copies the list. */
   public Starts {
     ids = List.copyOf(ids);
   }
 
-  /** Whether nothing is known. */
+  /** Returns true if no start is recorded. */
   public boolean isEmpty() {
     return ids.isEmpty();
   }
 
-  /** The newest start; there must be one. */
+  /** Returns the latest start. The history must not be empty. */
   public Start last() {
     return new Start(generation, first + ids.size() - 1, ids.getLast());
   }
 
-  /** These and one more. */
+  /** Returns a copy with another start appended. */
   public Starts with(long id) {
     List<Long> longer = new ArrayList<>(ids);
     longer.add(id);
@@ -43,7 +42,7 @@ public record Starts(long generation, long first, List<Long> ids) {
     return new Starts(generation, first + dropped, longer.subList(dropped, longer.size()));
   }
 
-  /** The same starts, on a folder that counts as a later one. */
+  /** Returns a copy with a later generation. */
   public Starts inGeneration(long later) {
     return new Starts(later, first, ids);
   }
@@ -54,7 +53,10 @@ public record Starts(long generation, long first, List<Long> ids) {
     return met.generation() == generation && at >= 0 && include(met);
   }
 
-  /** Whether a replica with this memory has been through the start in which another one met it. */
+  /**
+   * Returns true if this history is consistent with a start that a peer has seen: the start is
+   * listed, is too old to be listed, or belongs to an earlier generation.
+   */
   public boolean include(Start met) {
     if (met.generation() != generation) {
       return met.generation() < generation;

@@ -8,10 +8,10 @@ import io.quorate.core.log.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change as it travels to the leader.
+ * A membership change request to the leader.
  *
- * @param from the configuration that it is meant for; null: whichever is in force
- * @param forced whether to do it although it risks that the group stops
+ * @param from the expected current configuration, or null to accept any
+ * @param forced whether to proceed even if the group may lose its quorum
  */
 public record ChangeRequest(MemberChange change, @Nullable Configuration from, boolean forced) {
   private static final int ADD = 1;
@@ -20,7 +20,7 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
   private static final int REMOVE = 4;
   private static final int MOVE = 5;
 
-  /** As bytes. */
+  /** Encodes this request. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter();
     out.putByte(forced ? 1 : 0);
@@ -40,9 +40,9 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
   }
 
   /**
-   * Reads what {@link #encode} wrote, here or elsewhere.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException it is of a later release, or damaged
+   * @throws IllegalArgumentException if the request is malformed or from a later release
    */
   public static ChangeRequest decode(byte[] bytes) {
     try {

@@ -9,10 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the members of a group change, the same for all protocols that keep them in the log. What an
- * operator asks for is one entry; what follows from it, leaders do by themselves, whoever they are,
- * one entry after the other: a replica that is joining gets its vote once it has caught up, one
- * that is leaving loses it.
+ * The rules for membership changes, shared by all protocols that keep the membership in the log. An
+ * operator's request is logged as one entry. The current leader then completes the change one entry
+ * at a time: it promotes a joining replica that has caught up, and removes a leaving voter.
  */
 public final class ChangeRules {
   private static final String SEE = "; see quorate admin members";
@@ -20,11 +19,11 @@ public final class ChangeRules {
   private ChangeRules() {}
 
   /**
-   * Why a change is not granted, in one sentence; null if it is.
+   * Returns the reason for rejecting a change, or null if it is allowed.
    *
-   * @param now in force, and committed
-   * @param forced whether the operator takes the blame for a risk
-   * @param alive whom the leader heard just now, itself included
+   * @param now the current, committed configuration
+   * @param forced whether the operator accepts the risk of losing the quorum
+   * @param alive tests whether a member is the leader or has responded recently
    */
   public static @Nullable String objection(
       Configuration now, MemberChange change, boolean forced, Predicate<NodeId> alive) {
@@ -72,7 +71,7 @@ public final class ChangeRules {
     return null;
   }
 
-  /** What makes no sense whatever the risk. */
+  /** Returns why a change is invalid even if forced, or null if it is valid. */
   private static @Nullable String contradiction(Configuration now, MemberChange change) {
     String taken = taken(now.members(), change);
     if (taken != null) {
@@ -102,9 +101,9 @@ public final class ChangeRules {
   }
 
   /**
-   * Says that another member has the address; null if none has.
+   * Returns an error message if another member has the requested address, otherwise null.
    *
-   * @param members with their addresses, as far as they are known
+   * @param members the members, with their addresses where known
    */
   public static @Nullable String taken(List<Member> members, MemberChange change) {
     String wanted =
@@ -141,7 +140,7 @@ public final class ChangeRules {
     return null;
   }
 
-  /** What is in force once the change was asked for. */
+  /** Returns the first configuration of a change. */
   public static Configuration begun(Configuration now, MemberChange change) {
     return switch (change) {
       case MemberChange.Add add ->
@@ -162,7 +161,10 @@ public final class ChangeRules {
     };
   }
 
-  /** The members now and after each step that follows, if all who are joining catch up. */
+  /**
+   * Returns the current and all subsequent non-joint configurations, assuming that all joining
+   * replicas catch up.
+   */
   public static List<Configuration> course(Configuration now) {
     List<Configuration> course = new ArrayList<>();
     for (Configuration step = now; step != null; step = next(course.getLast(), node -> true)) {
@@ -172,10 +174,9 @@ public final class ChangeRules {
   }
 
   /**
-   * What follows by itself: the configuration in which old and new voters decide together; null if
-   * nothing is to be done, or not yet.
+   * Returns the next joint configuration, or null if no step is due.
    *
-   * @param caughtUp whether a learner has nearly the whole log
+   * @param caughtUp tests whether a learner has nearly the whole log
    */
   public static @Nullable Configuration next(Configuration now, Predicate<NodeId> caughtUp) {
     List<NodeId> entering = new ArrayList<>();
@@ -184,7 +185,7 @@ public final class ChangeRules {
       NodeId gone = member.inPlaceOf();
       if (member.part() == Part.JOINING && caughtUp.test(member.node())) {
         if (gone != null && isLastToStay(now, gone, outgoing)) {
-          continue; // else no voter of now could lead the change; it is the next one
+          continue; // Deferred, because one current voter must stay to lead this step.
         }
         entering.add(member.node());
         if (gone != null && now.isVoter(gone)) {
@@ -198,7 +199,8 @@ public final class ChangeRules {
     if (entering.isEmpty() && (allGo || outgoing.isEmpty())) {
       return null;
     }
-    // A step is led by a voter that stays. If none does, they go once the newcomers vote.
+    // A step needs a leader that remains a voter. If all voters are leaving, they are removed after
+    // the new members are promoted.
     Part going = allGo ? Part.LEAVING : Part.OUTGOING;
     return now.map(member ->
         entering.contains(member.node())
@@ -212,7 +214,7 @@ public final class ChangeRules {
         && now.voters().stream().allMatch(each -> each.equals(voter) || outgoing.contains(each));
   }
 
-  /** What follows once old and new voters have decided together: the new ones alone. */
+  /** Returns the configuration that ends joint consensus, with only the new voters. */
   public static Configuration settled(Configuration joint) {
     return joint.map(member ->
         switch (member.part()) {

@@ -14,20 +14,20 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the group at one point of the log. Every question about majorities is asked here.
- * While voters change there are two majorities (Raft dissertation §4.3). Rule: Ask old and new
- * voters. Immutable.
+ * The immutable membership of a group at one log position. It implements all majority calculations.
+ * While the voters change, a quorum needs both the old and the new majority (joint consensus, Raft
+ * dissertation §4.3). Rule: Ask old and new voters.
  *
  * <pre>
  * format 1, for voters and nothing else:
  *   1 byte format, 4 bytes number of voters, then each as 1 byte length and UTF-8
  * format 2:
  *   1 byte format, 8 bytes first epoch, 4 bytes number of members, then of each 1 byte part,
- *   and name, address and whose place it takes, each as 2 bytes length and UTF-8
+ *   and name, address and replaced voter, each as 2 bytes length and UTF-8
  * </pre>
  */
 public final class Configuration {
-  /** Of whom nobody knows who belongs to the group: a replica that is to join one. */
+  /** The empty configuration of a replica that has yet to join a group. */
   public static final Configuration UNKNOWN = new Configuration(List.of(), 0);
 
   private static final byte VOTERS = 1;
@@ -43,11 +43,11 @@ public final class Configuration {
   private final List<NodeId> voters;
 
   /**
-   * A configuration.
+   * Creates a configuration.
    *
-   * @param members ascending
-   * @param firstEpoch from which epoch on it decides, for protocols that begin a new one with it;
-   *     else 0
+   * @param members the members, sorted by id
+   * @param firstEpoch the epoch in which it takes effect, for protocols that start a new epoch with
+   *     each configuration; otherwise 0
    */
   public Configuration(List<Member> members, long firstEpoch) {
     this.members = List.copyOf(members);
@@ -69,7 +69,7 @@ public final class Configuration {
     return members.stream().filter(m -> parts.test(m.part())).map(Member::node).toList();
   }
 
-  /** Returns the configuration in which all of these vote; {@link #UNKNOWN} for none. */
+  /** Returns a configuration of these voters, which equals {@link #UNKNOWN} if there are none. */
   public static Configuration ofVoters(List<NodeId> nodes) {
     List<NodeId> sorted = new ArrayList<>(nodes);
     sorted.sort(null);
@@ -77,12 +77,12 @@ public final class Configuration {
         sorted.stream().map(node -> new Member(node, Part.VOTER, "")).toList(), 0);
   }
 
-  /** All members, ascending, whether they vote or not. */
+  /** Returns all members, including non-voters, sorted by id. */
   public List<Member> members() {
     return members;
   }
 
-  /** The member with this name; null if there is none. */
+  /** Returns the member with this id, or null if there is none. */
   public @Nullable Member member(NodeId node) {
     for (Member member : members) {
       if (member.node().equals(node)) {
@@ -92,38 +92,41 @@ public final class Configuration {
     return null;
   }
 
-  /** Whether this replica belongs to the group. */
+  /** Returns true if the node is a member. */
   public boolean has(NodeId node) {
     return member(node) != null;
   }
 
-  /** Whose votes count, ascending; of both majorities, if there are two. */
+  /** Returns the voters, sorted by id. A joint configuration includes both old and new voters. */
   public List<NodeId> voters() {
     return voters;
   }
 
-  /** Whether this replica votes and may lead. */
+  /** Returns true if the node votes and may become leader. */
   public boolean isVoter(NodeId node) {
     return voters.contains(node);
   }
 
-  /** Whether this replica votes once the change under way is done. */
+  /** Returns true if the node is a voter and remains one after the change in progress. */
   public boolean staysVoter(NodeId node) {
     Member member = member(node);
     return member != null && (member.part() == Part.VOTER || member.part() == Part.ENTERING);
   }
 
-  /** Whether two majorities are needed. */
+  /** Returns true if a quorum needs both the old and the new majority. */
   public boolean isJoint() {
     return !next.equals(last);
   }
 
-  /** From which epoch on it decides; 0: from its place in the log on. */
+  /**
+   * Returns the epoch in which this configuration takes effect, or 0 if it takes effect at its
+   * slot.
+   */
   public long firstEpoch() {
     return firstEpoch;
   }
 
-  /** Whether those for whom {@code holds} is true are a quorum. */
+  /** Returns true if the voters that satisfy {@code holds} form a quorum. */
   public boolean quorumHolds(Predicate<NodeId> holds) {
     return majorityHolds(next, holds) && (!isJoint() || majorityHolds(last, holds));
   }
@@ -138,7 +141,7 @@ public final class Configuration {
     return count > of.size() / 2;
   }
 
-  /** The largest value that a quorum has reached, given the value of each voter. */
+  /** Returns the largest value that a quorum has reached, given the value of each voter. */
   public long quorumReached(ToLongFunction<NodeId> valueOf) {
     long reached = majorityReached(next, valueOf);
     return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;
@@ -159,7 +162,7 @@ public final class Configuration {
     return ascending[(n - 1) / 2];
   }
 
-  /** The same with another member, or with another part for one. */
+  /** Returns a copy with the member added or replaced. */
   Configuration with(Member member) {
     List<Member> changed = new ArrayList<>(members);
     changed.removeIf(known -> known.node().equals(member.node()));
@@ -168,7 +171,7 @@ public final class Configuration {
     return new Configuration(changed, firstEpoch);
   }
 
-  /** The same with other parts; null for members that are to go. */
+  /** Returns a copy with each member transformed. Members that map to null are removed. */
   Configuration map(Function<Member, @Nullable Member> change) {
     List<Member> changed = new ArrayList<>();
     for (Member member : members) {
@@ -180,12 +183,12 @@ public final class Configuration {
     return new Configuration(changed, firstEpoch);
   }
 
-  /** The same, deciding from another epoch on. */
+  /** Returns a copy that takes effect in the given epoch. */
   public Configuration from(long epoch) {
     return new Configuration(members, epoch);
   }
 
-  /** The bytes of this configuration; equal configurations have equal bytes. */
+  /** Encodes this configuration. Equal configurations have equal encodings. */
   public byte[] encode() {
     boolean plain =
         firstEpoch == 0
@@ -211,7 +214,8 @@ public final class Configuration {
   }
 
   /**
-   * Reads what {@link #encode} wrote; the bytes were checked by the entry or snapshot they are in.
+   * Decodes the result of {@link #encode}. The enclosing entry or snapshot must already be
+   * verified.
    */
   public static Configuration decode(byte[] bytes) {
     Check.that(
@@ -250,7 +254,7 @@ public final class Configuration {
     return members.hashCode() * 31 + Long.hashCode(firstEpoch);
   }
 
-  /** For people: {@code n1, n2, n3 (leaving), n4 (joining)}. */
+  /** Returns a description such as {@code n1, n2, n3 (leaving), n4 (joining)}. */
   @Override
   public String toString() {
     List<String> names = new ArrayList<>();

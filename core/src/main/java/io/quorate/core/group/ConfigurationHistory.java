@@ -8,23 +8,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations in a log, each with its place, so that one that is truncated stops counting.
- * Rule: Obey the latest configuration in the log.
+ * The configurations in a log with their slots, so that truncation can roll them back.
  *
- * <p>Invariant: slots strictly ascend; the first is that of the snapshot or of the seat and is
- * never rolled back.
+ * <p>Rule: Obey the latest configuration in the log.
+ *
+ * <p>Invariants: slots are strictly increasing; the first configuration is the snapshot's or the
+ * initial one, and is never rolled back.
  */
 public final class ConfigurationHistory {
   private record Step(long slot, Configuration configuration) {}
 
   private final List<Step> steps = new ArrayList<>();
 
-  /** Starts with what holds before the log says otherwise. */
+  /** Creates a history with the initial configuration. */
   public ConfigurationHistory(Configuration seat) {
     steps.add(new Step(0, seat));
   }
 
-  /** The one in force at a slot, with its place; 0: the log names none up to there. */
+  /**
+   * Returns the configuration in effect at a slot. The result's slot is 0 for the initial
+   * configuration.
+   */
   public GroupView at(long slot) {
     int i = steps.size() - 1;
     while (i > 0 && steps.get(i).slot > slot) {
@@ -33,22 +37,22 @@ public final class ConfigurationHistory {
     return new GroupView(steps.get(i).slot, steps.get(i).configuration);
   }
 
-  /** The latest one. */
+  /** Returns the latest configuration. */
   public Configuration current() {
     return steps.get(steps.size() - 1).configuration;
   }
 
-  /** At which slot the latest one stands; 0 if the log names none. */
+  /** Returns the slot of the latest configuration, or 0 for the initial one. */
   public long slot() {
     return steps.get(steps.size() - 1).slot;
   }
 
-  /** Whether the log, or the snapshot before it, names one. */
+  /** Returns true if the log or its snapshot contains a configuration. */
   public boolean isRecorded() {
     return steps.get(steps.size() - 1).slot > 0;
   }
 
-  /** Takes up a configuration entry that was appended. */
+  /** Records an appended configuration entry. */
   public void append(Entry entry) {
     Check.that(
         entry.slot() > steps.get(steps.size() - 1).slot,
@@ -57,18 +61,18 @@ public final class ConfigurationHistory {
     steps.add(new Step(entry.slot(), Configuration.decode(entry.body())));
   }
 
-  /** Takes up a configuration entry that was damaged, and so unread, until now. */
+  /** Records a repaired configuration entry that could not be read before. */
   public void putBack(Entry entry) {
     int at = steps.size();
     while (at > 0 && steps.get(at - 1).slot > entry.slot()) {
       at--;
     }
-    if (at > 0 && steps.get(at - 1).slot < entry.slot()) { // else it is known
+    if (at > 0 && steps.get(at - 1).slot < entry.slot()) { // Otherwise it is already recorded.
       steps.add(at, new Step(entry.slot(), Configuration.decode(entry.body())));
     }
   }
 
-  /** Forgets what was configured at {@code slot} and after. */
+  /** Removes the configurations at {@code slot} and later. */
   public void truncateFrom(long slot) {
     while (steps.size() > 1 && steps.get(steps.size() - 1).slot >= slot) {
       steps.remove(steps.size() - 1);
@@ -76,9 +80,9 @@ public final class ConfigurationHistory {
   }
 
   /**
-   * Starts over with what a snapshot says; later steps stay.
+   * Replaces the history up to {@code slot} with a snapshot's configuration.
    *
-   * @param encoded empty if the snapshot names none, then the last step up to its slot holds
+   * @param encoded the snapshot's configuration; if empty, the last one up to that slot is kept
    */
   public void rebase(long slot, byte[] encoded) {
     Configuration known = steps.get(0).configuration;

@@ -7,12 +7,12 @@ import io.quorate.core.log.Bytes;
 import java.util.Arrays;
 
 /**
- * The members of a group as one replica knows them, committed.
+ * The committed membership as known to one replica.
  *
- * @param slot of their last change; 0: they are those who founded the group
+ * @param slot the slot of the last change, or 0 for the initial members
  */
 public record GroupView(long slot, Configuration configuration) {
-  /** As bytes, for callers elsewhere. */
+  /** Encodes this view for remote callers. */
   public byte[] encode() {
     return new ByteWriter().putLong(slot).putRaw(configuration.encode()).toBytes();
   }

@@ -6,13 +6,13 @@ import io.quorate.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a group.
+ * A member of a group.
  *
- * @param address host and port; empty: as the configuration of each replica says
- * @param inPlaceOf the voter that goes when this one, which is joining, gets its vote; null: none
+ * @param address the host and port, or empty to use the address in each replica's settings
+ * @param inPlaceOf the voter to remove when this joining member is promoted, or null
  */
 public record Member(NodeId node, Part part, String address, @Nullable NodeId inPlaceOf) {
-  /** A member that takes nobody's place. */
+  /** Creates a member that does not replace another. */
   public Member(NodeId node, Part part, String address) {
     this(node, part, address, null);
   }

@@ -4,24 +4,26 @@ package io.quorate.core.group;
 
 import io.quorate.api.NodeId;
 
-/** What an operator wants changed about the members of a group. */
+/** A membership change requested by an operator. */
 public sealed interface MemberChange {
-  /** Whom it concerns first. */
+  /** Returns the replica that is added, removed or moved. */
   NodeId node();
 
   /**
-   * A replica comes: it gets a copy of the log, and then a vote.
+   * Adds a replica, which becomes a voter once it has caught up.
    *
-   * @param learner whether it never gets a vote
+   * @param learner whether it remains a non-voting member instead
    */
   record Add(NodeId node, String address, boolean learner) implements MemberChange {}
 
-  /** A replica comes, and gets the vote of another one, which goes in the same instant. */
+  /**
+   * Adds a replica, and removes another voter in the same step in which the new one is promoted.
+   */
   record Replace(NodeId gone, NodeId node, String address) implements MemberChange {}
 
-  /** A replica goes. */
+  /** Removes a replica. */
   record Remove(NodeId node) implements MemberChange {}
 
-  /** A replica has another address. */
+  /** Changes a replica's address. */
   record Move(NodeId node, String address) implements MemberChange {}
 }

@@ -2,19 +2,19 @@
 
 package io.quorate.core.group;
 
-/** What a member is to its group. */
+/** The voting status of a member. */
 public enum Part {
-  /** Votes. */
+  /** A voting member. */
   VOTER(true, true, "voter"),
-  /** Has a copy of the log, and no vote. */
+  /** A member that replicates the log but does not vote. */
   LEARNER(false, false, "learner"),
-  /** A learner that votes once it has caught up. */
+  /** A learner that is promoted to voter once it has caught up. */
   JOINING(false, false, "joining"),
-  /** Votes, and is to go. */
+  /** A voter that is about to be removed. */
   LEAVING(true, true, "leaving"),
-  /** Votes in the next configuration only, while both decide together. */
+  /** Votes only in the new configuration during joint consensus. */
   ENTERING(true, false, "joining"),
-  /** Votes in the last configuration only, while both decide together. */
+  /** Votes only in the old configuration during joint consensus. */
   OUTGOING(false, true, "leaving");
 
   private final boolean next;
@@ -27,22 +27,22 @@ public enum Part {
     this.word = word;
   }
 
-  /** Whether it belongs to the majority of the next configuration. */
+  /** Returns true if the member votes in the new configuration. */
   boolean votesNext() {
     return next;
   }
 
-  /** Whether it belongs to the majority of the last configuration. */
+  /** Returns true if the member votes in the old configuration. */
   boolean votedLast() {
     return last;
   }
 
-  /** Whether its vote counts. */
+  /** Returns true if the member votes in either configuration. */
   public boolean votes() {
     return next || last;
   }
 
-  /** For people. */
+  /** Returns the name shown to operators. */
   public String word() {
     return word;
   }

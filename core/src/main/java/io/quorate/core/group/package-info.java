@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Who is in a group, as its log says, and how that changes. Pure.
+ * SPI: Group membership and membership changes. This package performs no I/O.
  *
- * <p>Starting points: {@link io.quorate.core.group.Configuration}, then {@link
- * io.quorate.core.group.MemberChange}, what operators ask for, and {@link
- * io.quorate.core.group.ChangeRules}, what is granted.
+ * <p>Start with {@link io.quorate.core.group.Configuration}. {@link
+ * io.quorate.core.group.MemberChange} describes an operator's request, and {@link
+ * io.quorate.core.group.ChangeRules} validates it.
  */
 @NullMarked
 package io.quorate.core.group;

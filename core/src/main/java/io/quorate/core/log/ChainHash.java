@@ -10,10 +10,10 @@ import java.util.HexFormat;
  * and H(slot − 1). Equal hashes at one slot mean equal logs up to it.
  */
 public record ChainHash(long high, long low) {
-  /** Bytes that a hash takes in a header. */
+  /** The size of an encoded hash. */
   public static final int BYTES = 16;
 
-  /** H(0): what the first entry of a log names as its parent. */
+  /** H(0), the parent hash of the first entry in a log. */
   public static final ChainHash ROOT = new ChainHash(0, 0);
 
   static ChainHash of(byte[] bytes, int offset, int length) {

@@ -4,35 +4,40 @@ package io.quorate.core.log;
 
 import io.quorate.core.check.InvariantViolation;
 
-/** What one record of a slab asks for. The numbers are part of the disk and wire formats. */
+/** The type of a command record in a slab. The numbers are part of the disk and wire formats. */
 public enum CommandKind {
   /** A user's command within a session. */
   SESSION(1),
-  /** A user's command outside of any session: at least once. */
+  /** A user's command without a session. It is applied at least once. */
   PLAIN(2),
   /** Opens a session; the payload is encoded by {@code core.session}. */
   OPEN_SESSION(3),
   /** Ends the session named in the record. */
   CLOSE_SESSION(4),
-  /** Signs of life of many sessions, proposed by the leader. */
+  /** Keeps a set of sessions alive. */
   KEEP_ALIVE(5),
-  /** Ends the sessions that were silent for too long by consensus time, proposed by the leader. */
+  /**
+   * Expires the sessions that have been inactive for too long, by consensus time. Proposed by the
+   * leader.
+   */
   EXPIRE_SESSIONS(6),
   /**
    * Confirmed results of earlier commands, see {@code core.verify.ResultRecord}. Earlier releases
    * logged the leader's digest with it; each side ignores the other's payload.
    */
   DIGEST(7),
-  /**
-   * Every replica takes a snapshot behind the entry with this, and notes a digest of that state;
-   * proposed by the leader.
-   */
+  /** Makes every replica take a snapshot after this entry. Proposed by the leader. */
   CHECKPOINT(8),
-  /** A timer's time has come, proposed by the leader; the payload is encoded by {@code outbox}. */
+  /**
+   * Fires a timer that is due. Proposed by the leader; the payload is encoded by {@code outbox}.
+   */
   TIMER(9),
-  /** What became of an effect, or what an operator wants of it. */
+  /** The outcome of a side effect, or an operator's action on one. */
   EFFECT(10),
-  /** A user's command for one epoch, named in place of a sequence number: refused in others. */
+  /**
+   * A user's command that is rejected outside one epoch. The sequence number field holds that
+   * epoch.
+   */
   UNDER_EPOCH(11);
 
   private static final CommandKind[] BY_NUMBER = new CommandKind[12];
@@ -49,7 +54,7 @@ public enum CommandKind {
     this.number = number;
   }
 
-  /** Number on disk and wire. */
+  /** Returns the number that identifies this kind on disk and on the wire. */
   public int number() {
     return number;
   }

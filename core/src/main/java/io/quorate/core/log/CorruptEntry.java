@@ -2,11 +2,11 @@
 
 package io.quorate.core.log;
 
-/** Bytes that are not the entry they should be; says which check failed. */
+/** Thrown if an encoded entry fails validation. */
 public final class CorruptEntry extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Names the check that failed and what was found. */
+  /** Creates an exception whose message gives the failed check and the value found. */
   public CorruptEntry(String message) {
     super(message);
   }

@@ -6,23 +6,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica finds on its disk when it starts, already proved: every entry was read, checked
- * and linked to the one before it; or it is damaged, but known by its header, and then faulty.
+ * The verified state that a replica recovers from disk at startup. Each entry has either passed its
+ * checksum and hash chain checks, or is listed as faulty and identified by its header.
  *
- * @param hardState the protocol's own record; null if it never wrote one
- * @param base what stands before the first entry
- * @param head the end of the log, known even if the last entry is faulty
- * @param epochs epochs of all slots from the base to the last one, faulty ones too
- * @param tail the last entries, dense to the end of the log, as many as were asked for; begins
- *     after the last faulty slot, so it may be empty although the log is not
- * @param faulty entries of the log that are damaged here, ascending, all in (base, head]
- * @param configurations all configuration entries in the log that are not faulty, ascending
- * @param snapshot the newest complete snapshot, if any; at or above the base
- * @param memory whether anything that was synced may be missing at the end: then the replica must
- *     not vote or campaign until it has it back. So at every start, until the protocol has written
- *     a hard state, and with it remembers that itself
- * @param committed last slot that was noted as committed; the others may have got further, and the
- *     log here may have lost it or hold other entries up to it, see {@link #headCertain}
+ * @param hardState the protocol's hard state, or null if none was ever written
+ * @param base the position before the first entry
+ * @param head the end of the log, which is known even if the last entry is faulty
+ * @param epochs the epochs of all slots from the base to the head, including faulty ones
+ * @param tail consecutive entries up to the head, limited to the requested size; it starts after
+ *     the last faulty slot, so it may be empty even if the log is not
+ * @param faulty the damaged entries in slot order, all in (base, head]
+ * @param configurations all intact configuration entries, in slot order
+ * @param snapshot the newest complete snapshot, if any; it is at or after the base
+ * @param memory whether synced data may have been lost, in which case the replica must not vote or
+ *     campaign until it has recovered. The store reports a loss at every start until the protocol
+ *     writes a hard state, which must then record it.
+ * @param committed the last slot recorded as committed. The group may have committed more, and this
+ *     log may lack that slot or have different entries up to it; see {@link #headCertain}.
  */
 public record DurableState(
     byte @Nullable [] hardState,
@@ -64,7 +64,10 @@ public record DurableState(
         0);
   }
 
-  /** A log without damage, of which nothing was noted: its head is the last of its tail. */
+  /**
+   * Creates the state of an undamaged log without a recorded commit position. The head is derived
+   * from the tail.
+   */
   public DurableState(
       byte @Nullable [] hardState,
       LogBase base,
@@ -103,7 +106,7 @@ public record DurableState(
     return memory.isWhole();
   }
 
-  /** What the first start of a replica finds. */
+  /** Returns the state of a replica that starts for the first time. */
   public static DurableState empty() {
     return new DurableState(
         null, LogBase.EMPTY, new EpochRuns(LogBase.EMPTY), List.of(), List.of(), null, true);

@@ -6,20 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of a replica's durable state, all or nothing. Parts take effect in the order of the
- * components.
+ * An atomic change to a replica's durable state. The components take effect in declaration order.
  *
- * @param token ascending; reported back once the write is durable
- * @param hardState the protocol's own small record (term and vote, view, …) encoded by it; null
- *     leaves it as it is
- * @param repair entries put back in the place of damaged ones: of slots in the log as it is, each
- *     with the very hash that the header there has
- * @param truncateFrom forget this slot and all after it; 0 forgets nothing
- * @param base the log now begins after this slot: forget everything up to it, and remember its
- *     epoch and hash; null leaves the beginning as it is
- * @param append entries that follow the last one
- * @param committed last slot that is known to be committed; 0 says nothing. A note beside the log:
- *     it survives the death of the process, and a power loss as far as it was synced by then
+ * @param token an increasing number that is reported back when the write is durable
+ * @param hardState the protocol's encoded hard state, such as term and vote, or null if unchanged
+ * @param repair replacements for damaged entries; each must be for a slot in the current log and
+ *     match the hash in that slot's header
+ * @param truncateFrom the first slot to remove from the end of the log, or 0 for none
+ * @param base the new base, or null if unchanged; entries up to it are dropped, and its epoch and
+ *     hash are kept
+ * @param append the entries to append
+ * @param committed the last slot known to be committed, or 0 if unspecified. This commit marker
+ *     survives a process crash, but survives a power loss only once it has been synced.
  */
 public record DurableWrite(
     long token,
@@ -30,7 +28,7 @@ public record DurableWrite(
     List<Entry> append,
     long committed) {
 
-  /** A change that tells nothing of what is committed. */
+  /** Creates a write without a commit marker. */
   public DurableWrite(
       long token,
       byte @Nullable [] hardState,
@@ -41,7 +39,7 @@ public record DurableWrite(
     this(token, hardState, repair, truncateFrom, base, append, 0);
   }
 
-  /** A change that repairs nothing. */
+  /** Creates a write without repairs or a commit marker. */
   public DurableWrite(
       long token,
       byte @Nullable [] hardState,
@@ -51,12 +49,12 @@ public record DurableWrite(
     this(token, hardState, List.of(), truncateFrom, base, append);
   }
 
-  /** A change that does nothing but put entries back. */
+  /** Returns a write that only repairs entries. */
   public static DurableWrite repairing(long token, List<Entry> repair) {
     return new DurableWrite(token, null, repair, 0, null, List.of());
   }
 
-  /** Whether it changes nothing, and only notes what is committed; that needs no sync. */
+  /** Returns true if this write changes at most the commit marker, which needs no sync. */
   public boolean isNote() {
     return hardState == null
         && repair.isEmpty()

@@ -5,8 +5,8 @@ package io.quorate.core.log;
 import io.quorate.core.check.Check;
 
 /**
- * One entry of the replicated log: the unit of consensus. It is encoded once, by the leader that
- * proposed it; the same bytes go over the wire, to the disk or the object store, and to apply.
+ * An entry of the replicated log, which is the unit of consensus. The proposing leader encodes it
+ * once, and the same bytes are replicated, stored and applied.
  *
  * <pre>
  * offset  bytes
@@ -26,11 +26,11 @@ import io.quorate.core.check.Check;
  *    104         body
  * </pre>
  *
- * <p>Immutable: nobody writes to the frame after it was sealed. An instance has passed the header
- * check; {@link #verifyBody()} is due after every read from disk or wire, and before apply.
+ * <p>The frame must not be modified after it is sealed. Every instance has a valid header. Call
+ * {@link #verifyBody()} after each read from disk or network, and before applying the entry.
  */
 public final class Entry {
-  /** Bytes before the body. */
+  /** The size of the header that precedes the body. */
   public static final int HEADER_BYTES = 104;
 
   private static final int VERSION = 1;
@@ -60,10 +60,12 @@ public final class Entry {
   }
 
   /**
-   * Writes the header of a new entry in front of its body and freezes the bytes.
+   * Creates an entry by writing its header in front of its body.
    *
-   * @param frame {@link #HEADER_BYTES} bytes of room, then the body; owned by the entry afterwards
-   * @param timeNanos consensus time, at least {@link #timeFloorNanos()} of the parent
+   * @param frame {@link #HEADER_BYTES} reserved bytes followed by the body; the entry takes
+   *     ownership
+   * @param timeNanos the consensus time, which must be at least the parent's {@link
+   *     #timeFloorNanos()}
    */
   public static Entry seal(
       byte[] frame,
@@ -109,10 +111,10 @@ public final class Entry {
   }
 
   /**
-   * Reads an entry from its frame; checks the header, not the body.
+   * Decodes an entry and verifies its header, but not its body.
    *
-   * @param frame owned by the entry afterwards
-   * @throws CorruptEntry if the header is damaged or the length does not fit
+   * @param frame the encoded entry; the result takes ownership
+   * @throws CorruptEntry if the header is damaged or the length does not match
    */
   public static Entry decode(byte[] frame) throws CorruptEntry {
     if (frame.length < HEADER_BYTES) {
@@ -132,7 +134,7 @@ public final class Entry {
     return new Entry(frame, kind, slot, epoch);
   }
 
-  /** Checks the checksum of a header and what it says of format and kind; returns the kind. */
+  /** Verifies a header's checksum, format version and kind, and returns the kind. */
   static EntryKind checkedKind(byte[] frame) throws CorruptEntry {
     if (Bytes.getInt(frame, HEADER_CRC_AT) != Checksums.crc32c(frame, 0, HEADER_CRC_AT)) {
       throw new CorruptEntry("checksum of the entry header does not match");
@@ -155,7 +157,7 @@ public final class Entry {
     }
   }
 
-  /** Checks the body's and the header's cryptographic hashes: the whole entry is as sealed. */
+  /** Verifies the cryptographic hashes of the body and the header. */
   public void verifyHashes() throws CorruptEntry {
     if (!bodyHash(frame).equals(ChainHash.read(frame, BODY_HASH_AT))) {
       throw new CorruptEntry("hash of the body of slot " + slot + " does not match");
@@ -165,72 +167,77 @@ public final class Entry {
     }
   }
 
-  /** The encoded entry; do not modify. */
+  /** Returns the encoded entry, which must not be modified. */
   public byte[] frame() {
     return frame;
   }
 
-  /** What the body is. */
+  /** Returns the type of the body. */
   public EntryKind kind() {
     return kind;
   }
 
-  /** Ordinal in the log, from 1. */
+  /** Returns the position in the log, starting at 1. */
   public long slot() {
     return slot;
   }
 
-  /** Fencing number of the leader that proposed it: Raft term, VR view of origin, S3 epoch. */
+  /**
+   * Returns the epoch of the leader that proposed the entry, such as the Raft term or the original
+   * VR view.
+   */
   public long epoch() {
     return epoch;
   }
 
-  /** Index of the first command; of the next command to come if there is none. */
+  /**
+   * Returns the index of the first command, or of the log's next command if this entry has none.
+   */
   public long firstIndex() {
     return Bytes.getLong(frame, FIRST_INDEX_AT);
   }
 
-  /** Number of commands. */
+  /** Returns the number of commands. */
   public int count() {
     return Bytes.getInt(frame, COUNT_AT);
   }
 
-  /** Index of the last command up to and including this entry. */
+  /** Returns the index of the last command in the log up to and including this entry. */
   public long lastIndex() {
     return firstIndex() + count() - 1;
   }
 
-  /** Consensus time of the first command; each further command counts one nanosecond more. */
+  /** Returns the consensus time of the first command. Each further command adds one nanosecond. */
   public long timeNanos() {
     return Bytes.getLong(frame, TIME_AT);
   }
 
-  /** The earliest consensus time that the next entry may carry. */
+  /** Returns the earliest consensus time of the next entry. */
   public long timeFloorNanos() {
     return timeNanos() + Math.max(1, count());
   }
 
-  /** H(slot − 1). */
+  /** Returns H(slot − 1), the chain hash of the previous entry. */
   public ChainHash parentHash() {
     return ChainHash.read(frame, PARENT_AT);
   }
 
-  /** H(slot): identifies this entry and all before it. */
+  /** Returns H(slot), which identifies this entry and all earlier ones. */
   public ChainHash hash() {
     return ChainHash.read(frame, HASH_AT);
   }
 
-  /** Length of the body in bytes. */
+  /** Returns the size of the body. */
   public int bodyBytes() {
     return frame.length - HEADER_BYTES;
   }
 
-  /** Length of the encoded entry in bytes. */
+  /** Returns the size of the encoded entry. */
   public int sizeBytes() {
     return frame.length;
   }
 
-  /** A copy of the body. */
+  /** Returns a copy of the body. */
   public byte[] body() {
     byte[] body = new byte[bodyBytes()];
     System.arraycopy(frame, HEADER_BYTES, body, 0, body.length);

@@ -3,9 +3,8 @@
 package io.quorate.core.log;
 
 /**
- * The header of an {@link Entry} without its body: what a log store keeps a second time, apart from
- * the entry, so that damage to the entry leaves known what it was. An instance has passed the
- * header's checksum and its cryptographic hash.
+ * The header of an {@link Entry}. A log store keeps a separate copy of each header, so that it can
+ * identify a damaged entry. Every instance has a verified checksum and cryptographic hash.
  */
 public final class EntryHeader {
   private final byte[] bytes;
@@ -16,7 +15,7 @@ public final class EntryHeader {
     this.kind = kind;
   }
 
-  /** The first bytes of an entry's frame, to be kept apart from it. */
+  /** Returns a copy of an entry's header bytes. */
   public static byte[] copyOf(Entry entry) {
     byte[] copy = new byte[Entry.HEADER_BYTES];
     System.arraycopy(entry.frame(), 0, copy, 0, copy.length);
@@ -24,10 +23,10 @@ public final class EntryHeader {
   }
 
   /**
-   * Reads a header that was kept.
+   * Decodes and verifies a stored header.
    *
-   * @param bytes {@link Entry#HEADER_BYTES} of them; owned by the header afterwards
-   * @throws CorruptEntry if they are not as they were sealed
+   * @param bytes exactly {@link Entry#HEADER_BYTES} bytes; the header takes ownership
+   * @throws CorruptEntry if the header is damaged
    */
   public static EntryHeader decode(byte[] bytes) throws CorruptEntry {
     if (bytes.length != Entry.HEADER_BYTES) {
@@ -40,47 +39,47 @@ public final class EntryHeader {
     return new EntryHeader(bytes, kind);
   }
 
-  /** What the body is. */
+  /** Returns the type of the body. */
   public EntryKind kind() {
     return kind;
   }
 
-  /** Ordinal in the log, from 1. */
+  /** Returns the position in the log, starting at 1. */
   public long slot() {
     return Bytes.getLong(bytes, Entry.SLOT_AT);
   }
 
-  /** Fencing number of the leader that proposed the entry. */
+  /** Returns the epoch of the leader that proposed the entry. */
   public long epoch() {
     return Bytes.getLong(bytes, Entry.EPOCH_AT);
   }
 
-  /** Index of the command that the next entry begins with. */
+  /** Returns the index of the next entry's first command. */
   public long nextIndex() {
     return Bytes.getLong(bytes, Entry.FIRST_INDEX_AT) + count();
   }
 
-  /** The earliest consensus time that the next entry may carry. */
+  /** Returns the earliest consensus time of the next entry. */
   public long timeFloorNanos() {
     return Bytes.getLong(bytes, Entry.TIME_AT) + Math.max(1, count());
   }
 
-  /** H(slot − 1). */
+  /** Returns H(slot − 1), the chain hash of the previous entry. */
   public ChainHash parentHash() {
     return ChainHash.read(bytes, Entry.PARENT_AT);
   }
 
-  /** H(slot): identifies the entry and all before it. */
+  /** Returns H(slot), which identifies the entry and all earlier ones. */
   public ChainHash hash() {
     return ChainHash.read(bytes, Entry.HASH_AT);
   }
 
-  /** Length of the encoded entry in bytes. */
+  /** Returns the size of the encoded entry. */
   public int sizeBytes() {
     return Entry.HEADER_BYTES + Bytes.getInt(bytes, Entry.BODY_LENGTH_AT);
   }
 
-  /** The entry as one that is damaged here. */
+  /** Returns the record that marks this entry as damaged. */
   public FaultySlot asFaulty() {
     return new FaultySlot(slot(), epoch(), hash(), kind == EntryKind.CONFIGURATION);
   }

@@ -4,13 +4,13 @@ package io.quorate.core.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the body of an entry is. The numbers are part of the disk and wire formats. */
+/** The type of an entry's body. The numbers are part of the disk and wire formats. */
 public enum EntryKind {
   /** A slab of commands, see {@link Slab}. */
   COMMANDS(1),
   /**
-   * First entry of a new leader: carries no command, fixes the consensus time, and gives every
-   * session a new lease of life, so that an outage expires nobody.
+   * The first entry of a new leader, like Raft's no-op. It sets the consensus time and renews all
+   * sessions, so that an outage does not expire them.
    */
   TAKEOVER(2),
   /** The group's configuration, encoded by its backend. */
@@ -22,7 +22,7 @@ public enum EntryKind {
     this.number = number;
   }
 
-  /** Number on disk and wire. */
+  /** Returns the number that identifies this kind on disk and on the wire. */
   public int number() {
     return number;
   }

@@ -6,10 +6,11 @@ import io.quorate.core.check.Check;
 import java.util.Arrays;
 
 /**
- * Epoch of every slot of the log, kept as runs: epochs never decrease along a log, so a few numbers
- * answer for millions of slots.
+ * The epoch of every slot in the log, run-length encoded. Epochs never decrease along a log, so a
+ * few runs cover millions of slots.
  *
- * <p>Invariants: first slots and epochs strictly ascend; every slot in (base, last] has one run.
+ * <p>Invariants: first slots and epochs are strictly increasing; every slot in (base, last] is in
+ * exactly one run.
  */
 public final class EpochRuns {
   private long[] firstSlots = new long[4];
@@ -19,12 +20,12 @@ public final class EpochRuns {
   private long baseEpoch;
   private long lastSlot;
 
-  /** An empty log behind {@code base}. */
+  /** Creates the runs of an empty log that starts after {@code base}. */
   public EpochRuns(LogBase base) {
     reset(base);
   }
 
-  /** Forgets everything; the log is empty behind {@code base}. */
+  /** Resets to an empty log that starts after {@code base}. */
   public void reset(LogBase base) {
     size = 0;
     baseSlot = base.slot();
@@ -32,7 +33,7 @@ public final class EpochRuns {
     lastSlot = base.slot();
   }
 
-  /** Takes up the epochs of a log that a start has found. */
+  /** Restores the epochs recovered at startup. */
   public void restore(DurableState state) {
     EpochRuns found = state.epochs();
     reset(state.base());
@@ -42,17 +43,17 @@ public final class EpochRuns {
     }
   }
 
-  /** Slot before the first entry. */
+  /** Returns the slot before the first entry. */
   public long baseSlot() {
     return baseSlot;
   }
 
-  /** Last slot, or the base's when the log is empty. */
+  /** Returns the last slot, or the base's slot if the log is empty. */
   public long lastSlot() {
     return lastSlot;
   }
 
-  /** Epoch of the last slot. */
+  /** Returns the epoch of the last slot. */
   public long lastEpoch() {
     return size == 0 ? baseEpoch : epochs[size - 1];
   }
@@ -73,12 +74,12 @@ public final class EpochRuns {
     lastSlot = slot;
   }
 
-  /** Whether the log (or its base) has this slot. */
+  /** Returns true if the log or its base has the slot. */
   public boolean has(long slot) {
     return slot >= baseSlot && slot <= lastSlot;
   }
 
-  /** Epoch of a slot that {@link #has} confirms. */
+  /** Returns the epoch of a slot for which {@link #has} is true. */
   public long epochAt(long slot) {
     Check.that(has(slot), "slot %s is outside of %s..%s", slot, baseSlot, lastSlot);
     if (slot == baseSlot) {
@@ -87,13 +88,13 @@ public final class EpochRuns {
     return epochs[runOf(slot)];
   }
 
-  /** First slot above the base that has the same epoch as {@code slot}. */
+  /** Returns the first slot after the base that has the same epoch as {@code slot}. */
   public long firstSlotOfRun(long slot) {
     Check.that(slot > baseSlot && slot <= lastSlot, "slot %s has no run", slot);
     return Math.max(firstSlots[runOf(slot)], baseSlot + 1);
   }
 
-  /** Forgets {@code slot} and everything after it. */
+  /** Removes {@code slot} and all later slots. */
   public void truncateFrom(long slot) {
     Check.that(slot > baseSlot, "cannot truncate from %s, the base is %s", slot, baseSlot);
     while (size > 0 && firstSlots[size - 1] >= slot) {
@@ -102,7 +103,7 @@ public final class EpochRuns {
     lastSlot = Math.min(lastSlot, slot - 1);
   }
 
-  /** Forgets everything up to and including {@code slot}, which must be in the log. */
+  /** Removes all slots up to and including {@code slot}, which must be in the log. */
   public void dropThrough(long slot) {
     long epoch = epochAt(slot);
     int keep = slot == lastSlot ? size : runOf(slot + 1);

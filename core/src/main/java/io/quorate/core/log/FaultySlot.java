@@ -3,14 +3,14 @@
 package io.quorate.core.log;
 
 /**
- * An entry of this replica's log whose bytes are damaged here, while the copy of its header is
- * whole. It was perhaps acknowledged, so it is neither truncated nor denied; what mends it is
- * exactly the entry with this hash, from another replica.
+ * An entry that is damaged on this replica, but whose header copy is intact. The replica may have
+ * acknowledged it, so it must not truncate it or report it as missing. Only a copy with the same
+ * hash can repair it.
  *
- * @param changesMembers whether the entry says who belongs to the group; others are not told
+ * @param changesMembers whether it is a configuration entry; this flag is not sent to peers
  */
 public record FaultySlot(long slot, long epoch, ChainHash hash, boolean changesMembers) {
-  /** As others are told, and tell. */
+  /** Creates a faulty slot from the fields that peers exchange. */
   public FaultySlot(long slot, long epoch, ChainHash hash) {
     this(slot, epoch, hash, false);
   }

@@ -9,60 +9,63 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of the log that are damaged on this disk, and which of them are being put back.
+ * Tracks the damaged entries of a log and their repairs in progress.
  *
- * <p>Invariant: every slot is in the log; a slot that is being mended is faulty until the write
- * that mends it is durable, since a read would still meet the damage.
+ * <p>Invariants: every slot is in the log; a slot stays faulty until its repair is durable, because
+ * a read would still find the damage.
  */
 public final class FaultySlots {
   private final TreeMap<Long, FaultySlot> faulty = new TreeMap<>();
   private final TreeMap<Long, Long> mending = new TreeMap<>();
   private long repaired;
 
-  /** Nothing is damaged. */
+  /** Creates an empty set. */
   public FaultySlots() {}
 
-  /** A slot was found damaged. */
+  /** Records a damaged slot. */
   public void add(FaultySlot slot) {
     faulty.put(slot.slot(), slot);
   }
 
-  /** What should stand at a slot; null if nothing is wrong with it. */
+  /** Returns the identity of the damaged entry at a slot, or null if the slot is not faulty. */
   public @Nullable FaultySlot at(long slot) {
     return faulty.get(slot);
   }
 
-  /** Whether this is what another replica speaks of. */
+  /** Returns true if an entry with the same slot and hash is faulty on this replica. */
   public boolean has(FaultySlot told) {
     FaultySlot known = faulty.get(told.slot());
     return known != null && known.hash().equals(told.hash());
   }
 
-  /** Whether nothing is damaged. */
+  /** Returns true if no slot is faulty. */
   public boolean isEmpty() {
     return faulty.isEmpty();
   }
 
-  /** Number of damaged slots. */
+  /** Returns the number of faulty slots. */
   public int size() {
     return faulty.size();
   }
 
-  /** Entries put back so far. */
+  /** Returns the number of entries repaired so far. */
   public long repaired() {
     return repaired;
   }
 
-  /** First faulty slot from {@code slot} on; {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * Returns the first faulty slot at or after {@code slot}, or {@link Long#MAX_VALUE} if there is
+   * none.
+   */
   public long firstFrom(long slot) {
-    if (faulty.isEmpty()) { // nearly always; asked at every acknowledgement
+    if (faulty.isEmpty()) { // Fast path: this runs for every acknowledgement.
       return Long.MAX_VALUE;
     }
     Long first = faulty.ceilingKey(slot);
     return first == null ? Long.MAX_VALUE : first;
   }
 
-  /** The lowest ones that nothing is being done about. */
+  /** Returns the lowest faulty slots that have no repair in progress, up to {@code most}. */
   public List<FaultySlot> toMend(int most) {
     List<FaultySlot> found = new ArrayList<>();
     for (FaultySlot slot : faulty.values()) {
@@ -76,22 +79,22 @@ public final class FaultySlots {
     return found;
   }
 
-  /** All of them, ascending. */
+  /** Returns all faulty slots in ascending order. */
   public List<FaultySlot> all() {
     return new ArrayList<>(faulty.values());
   }
 
-  /** Whether a write that puts the slot back is under way. */
+  /** Returns true if a repair of the slot is in progress. */
   public boolean isBeingMended(long slot) {
     return mending.containsKey(slot);
   }
 
-  /** A write puts the entry of a slot back; its token is not known yet. */
+  /** Marks a slot as being repaired by a write whose token is not yet known. */
   public void mend(long slot) {
     mending.put(slot, Long.MAX_VALUE);
   }
 
-  /** The write that mends what was begun has this token. */
+  /** Assigns the write token to all repairs that have none. */
   public void written(long token) {
     if (mending.isEmpty()) {
       return;
@@ -103,7 +106,7 @@ public final class FaultySlots {
     }
   }
 
-  /** All writes up to {@code token} are durable; whether any of them has mended something. */
+  /** Completes the repairs written up to {@code token}. Returns true if there were any. */
   public boolean persisted(long token) {
     if (mending.isEmpty()) {
       return false;
@@ -123,13 +126,13 @@ public final class FaultySlots {
     return before > faulty.size();
   }
 
-  /** The log no longer has {@code slot} and what follows. */
+  /** Removes {@code slot} and all later slots. */
   public void truncateFrom(long slot) {
     faulty.tailMap(slot, true).clear();
     mending.tailMap(slot, true).clear();
   }
 
-  /** The log now begins behind {@code slot}. */
+  /** Removes all slots up to and including {@code slot}. */
   public void dropThrough(long slot) {
     faulty.headMap(slot, true).clear();
     mending.headMap(slot, true).clear();

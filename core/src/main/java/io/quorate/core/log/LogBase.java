@@ -3,8 +3,8 @@
 package io.quorate.core.log;
 
 /**
- * What stands before the first entry of a log: nothing, or everything up to {@code slot}, which a
- * snapshot holds.
+ * The position before the first entry of a log. Unless {@code slot} is 0, a snapshot covers all
+ * entries up to it.
  */
 public record LogBase(long slot, long epoch, ChainHash hash) {
   /** The base of a log that begins at slot 1. */

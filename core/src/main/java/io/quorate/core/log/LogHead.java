@@ -5,38 +5,38 @@ package io.quorate.core.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a log: what the next entry must link to, known even where the last entry itself is
- * damaged.
+ * The end of a log, with the values needed to append the next entry. It is known even if the last
+ * entry is damaged.
  *
- * @param slot last slot, or the base's when there is no entry
- * @param epoch of the last slot
- * @param hash H(last slot)
- * @param nextIndex index of the command that the next entry begins with
- * @param timeFloorNanos earliest consensus time of the next entry
+ * @param slot the last slot, or the base's slot if the log is empty
+ * @param epoch the epoch of that slot
+ * @param hash the chain hash of that slot
+ * @param nextIndex the index of the next entry's first command
+ * @param timeFloorNanos the earliest consensus time of the next entry
  */
 public record LogHead(long slot, long epoch, ChainHash hash, long nextIndex, long timeFloorNanos) {
 
-  /** The end of a log whose last entry this is. */
+  /** Returns the head of a log that ends with this entry. */
   public static LogHead of(Entry last) {
     return new LogHead(
         last.slot(), last.epoch(), last.hash(), last.lastIndex() + 1, last.timeFloorNanos());
   }
 
-  /** The entry that would follow, and name the members from there on. */
+  /** Creates a configuration entry that follows this head. */
   public Entry configure(long inEpoch, byte[] configuration) {
     return Entry.control(
         EntryKind.CONFIGURATION, slot + 1, inEpoch, nextIndex, timeFloorNanos, hash, configuration);
   }
 
-  /** The end of a log whose last entry has this header. */
+  /** Returns the head of a log whose last entry has this header. */
   public static LogHead of(EntryHeader last) {
     return new LogHead(
         last.slot(), last.epoch(), last.hash(), last.nextIndex(), last.timeFloorNanos());
   }
 
   /**
-   * The end of a log without entries: index and time are the snapshot's; those of the beginning if
-   * there is none.
+   * Returns the head of an empty log. The index and time continue from the snapshot, if there is
+   * one.
    */
   public static LogHead behind(LogBase base, @Nullable SnapshotRef snapshot) {
     return new LogHead(

@@ -6,10 +6,10 @@ import io.quorate.core.check.Check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A window over the end of the log: a ring of entries, dense, of bounded size.
+ * A bounded ring buffer of the most recent log entries.
  *
- * <p>Invariants: slots {@code first..last} are all held and chained by hash; an entry that is not
- * yet durable here is never evicted.
+ * <p>Invariants: all slots {@code first..last} are present and chained by hash; an entry is never
+ * evicted before it is durable on this replica.
  */
 public final class LogTail implements LogView {
   private final long windowBytesMax;
@@ -20,9 +20,9 @@ public final class LogTail implements LogView {
   private ChainHash lastHash;
 
   /**
-   * An empty window behind {@code base}.
+   * Creates an empty window that starts after {@code base}.
    *
-   * @param windowBytesMax what {@link #evict} shrinks the window to
+   * @param windowBytesMax the size to which {@link #evict} shrinks the window
    */
   public LogTail(LogBase base, long windowBytesMax) {
     this.windowBytesMax = windowBytesMax;
@@ -31,7 +31,7 @@ public final class LogTail implements LogView {
     this.last = base.slot();
   }
 
-  /** Forgets all entries; the log is empty behind {@code base}. */
+  /** Resets to an empty window that starts after {@code base}. */
   public void reset(LogBase base) {
     for (long slot = first; slot <= last; slot++) {
       ring[at(slot)] = null;
@@ -42,7 +42,7 @@ public final class LogTail implements LogView {
     lastHash = base.hash();
   }
 
-  /** Takes up the end of a log that a start has found. */
+  /** Restores the tail recovered at startup. */
   public void restore(DurableState state) {
     LogHead head = state.head();
     long end = state.epochs().lastSlot();
@@ -69,12 +69,12 @@ public final class LogTail implements LogView {
     return last;
   }
 
-  /** H of the last slot. */
+  /** Returns the chain hash of the last slot. */
   public ChainHash lastHash() {
     return lastHash;
   }
 
-  /** Bytes of the entries held. */
+  /** Returns the total size of the entries in the window. */
   public long sizeBytes() {
     return bytes;
   }
@@ -99,8 +99,8 @@ public final class LogTail implements LogView {
   }
 
   /**
-   * Forgets {@code slot} and everything after it. The entry before must be in the window, or {@code
-   * hashBefore} tells its hash.
+   * Removes {@code slot} and all later entries. {@code hashBefore} is the hash of the previous
+   * entry, which need not be in the window.
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
     Check.that(slot <= last + 1, "cannot truncate from %s, the last is %s", slot, last);
@@ -120,14 +120,17 @@ public final class LogTail implements LogView {
     lastHash = hashBefore;
   }
 
-  /** Shrinks the window to its bound, from the front, but keeps what is above {@code durable}. */
+  /**
+   * Evicts the oldest entries until the window is within its limit. Keeps the last entry and all
+   * entries after {@code durable}.
+   */
   public void evict(long durable) {
     while (bytes > windowBytesMax && first <= durable && first < last) {
       dropFirst();
     }
   }
 
-  /** Forgets everything up to and including {@code slot}. */
+  /** Removes all entries up to and including {@code slot}. */
   public void dropThrough(long slot) {
     while (first <= last && first <= slot) {
       dropFirst();

@@ -4,15 +4,18 @@ package io.quorate.core.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** The recent end of a log, held in memory. */
+/** A read-only view of the in-memory tail of a log. */
 public interface LogView {
 
-  /** First slot that the window holds; one above {@link #lastSlot()} when it is empty. */
+  /** Returns the first slot in the window, or {@link #lastSlot()} + 1 if the window is empty. */
   long firstSlot();
 
-  /** Last slot of the log; the base's slot when the log is empty. */
+  /** Returns the last slot of the log, or the base's slot if the log is empty. */
   long lastSlot();
 
-  /** The entry at {@code slot}, or null when it is not in the window (then it is durable). */
+  /**
+   * Returns the entry at {@code slot}, or null if it is not in the window. Evicted entries are
+   * durable.
+   */
   @Nullable Entry get(long slot);
 }

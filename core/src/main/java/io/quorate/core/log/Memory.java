@@ -2,16 +2,16 @@
 
 package io.quorate.core.log;
 
-/** How much a replica still has of what the others were told that it has. */
+/** Describes how much of its acknowledged state a replica still has after a restart. */
 public enum Memory {
-  /** All of it. */
+  /** Nothing was lost. */
   WHOLE,
-  /** Its hard state; but entries that it had acknowledged may be missing at the end of its log. */
+  /** The hard state is intact, but acknowledged entries may be missing from the end of the log. */
   END_LOST,
-  /** Perhaps not even its last promises: whom it voted for, which view it had entered. */
+  /** The latest hard state, such as the vote or the view, may also have been lost. */
   PROMISES_LOST;
 
-  /** Whether it may take part in every quorum. */
+  /** Returns true if nothing was lost, so that the replica may participate in quorums. */
   public boolean isWhole() {
     return this == WHOLE;
   }

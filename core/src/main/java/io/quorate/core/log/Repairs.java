@@ -6,24 +6,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Damaged entries of one log, and the entries that the next write puts back in their place.
+ * Holds the faulty slots of a log and the replacement entries for the next write.
  *
- * <p>Invariant: what waits to be put back is exactly, by its hash, what was damaged, and is still
+ * <p>Invariant: each pending replacement has the hash of the damaged entry, and its slot is still
  * in the log.
  */
 public final class Repairs {
   private final FaultySlots faulty = new FaultySlots();
   private List<Entry> waiting = new ArrayList<>();
 
-  /** Nothing is damaged. */
+  /** Creates an instance with no faulty slots. */
   public Repairs() {}
 
-  /** What is damaged. */
+  /** Returns the faulty slots. */
   public FaultySlots faulty() {
     return faulty;
   }
 
-  /** Puts an entry back with the next write; false if it is not what was damaged. */
+  /**
+   * Queues a replacement for the next write. Returns false if it is not an intact copy of a damaged
+   * entry, or if that entry is already being repaired.
+   */
   public boolean putBack(Entry entry) {
     FaultySlot damaged = faulty.at(entry.slot());
     if (damaged == null
@@ -47,12 +50,12 @@ public final class Repairs {
     }
   }
 
-  /** Whether the next write puts something back. */
+  /** Returns true if replacements are waiting to be written. */
   public boolean pending() {
     return !waiting.isEmpty();
   }
 
-  /** What the next write puts back; from now on it is on its way. */
+  /** Removes and returns the replacements for the next write. */
   public List<Entry> take() {
     if (waiting.isEmpty()) {
       return List.of();
@@ -62,13 +65,13 @@ public final class Repairs {
     return taken;
   }
 
-  /** The log no longer has {@code slot} and what follows. */
+  /** Removes {@code slot} and all later slots. */
   public void truncateFrom(long slot) {
     faulty.truncateFrom(slot);
     waiting.removeIf(entry -> entry.slot() >= slot);
   }
 
-  /** The log now begins behind {@code slot}. */
+  /** Removes all slots up to and including {@code slot}. */
   public void dropThrough(long slot) {
     faulty.dropThrough(slot);
     waiting.removeIf(entry -> entry.slot() <= slot);

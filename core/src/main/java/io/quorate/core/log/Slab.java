@@ -6,8 +6,8 @@ import io.quorate.core.check.Check;
 import java.util.Arrays;
 
 /**
- * The commands of one entry, one after the other; encoded where they are admitted and read where
- * they are applied, with nothing in between.
+ * The concatenated command records of one entry. Commands are encoded once at admission, and are
+ * not decoded until they are applied.
  *
  * <pre>
  * offset  bytes  of each record
@@ -22,20 +22,20 @@ import java.util.Arrays;
  * </pre>
  */
 public final class Slab {
-  /** Bytes of a record before its payload. */
+  /** The size of the header that precedes each payload. */
   public static final int RECORD_HEADER_BYTES = 32;
 
   private static final int VALIDATED_AT = 1;
 
   private Slab() {}
 
-  /** Appends records behind the room for an entry's header. Not safe for several threads. */
+  /** Builds a slab, leaving space for the entry header at the start. Not thread-safe. */
   public static final class Writer {
     private byte[] bytes;
     private int length = Entry.HEADER_BYTES;
     private int count;
 
-    /** Starts an empty slab with room for about {@code expectedBytes} of records. */
+    /** Creates an empty slab with an initial capacity of {@code expectedBytes}. */
     public Writer(int expectedBytes) {
       bytes = new byte[Entry.HEADER_BYTES + expectedBytes];
     }
@@ -64,23 +64,26 @@ public final class Slab {
       count++;
     }
 
-    /** Number of records so far. */
+    /** Returns the number of records. */
     public int count() {
       return count;
     }
 
-    /** Bytes of records so far. */
+    /** Returns the total size of the records. */
     public int sizeBytes() {
       return length - Entry.HEADER_BYTES;
     }
 
-    /** The finished slab with room for the header in front; the writer must not be used again. */
+    /**
+     * Returns the slab, preceded by space for the entry header. The writer must not be used
+     * afterwards.
+     */
     public byte[] frame() {
       return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
     }
   }
 
-  /** Walks over the records of an entry without creating an object for each. */
+  /** Iterates over the records of an entry without allocating. */
   public static final class Cursor {
     private byte[] bytes = {};
     private int next;
@@ -94,7 +97,7 @@ public final class Slab {
       return this;
     }
 
-    /** Moves to the next record; false when there is none. */
+    /** Moves to the next record, or returns false if there is none. */
     public boolean advance() {
       if (next == bytes.length) {
         return false;
@@ -103,13 +106,13 @@ public final class Slab {
       Check.that(at + RECORD_HEADER_BYTES <= bytes.length, "record header beyond the slab");
       int room = bytes.length - at - RECORD_HEADER_BYTES;
       int length = payloadBytes();
-      // Not by comparing the sum: it may overflow.
+      // Compare with the remaining bytes, because offset + length could overflow.
       Check.that(length >= 0 && length <= room, "record of %s bytes beyond the slab", length);
       next = at + RECORD_HEADER_BYTES + length;
       return true;
     }
 
-    /** What the record asks for. */
+    /** Returns the type of the record. */
     public CommandKind kind() {
       return CommandKind.ofNumber(bytes[at]);
     }
@@ -119,27 +122,27 @@ public final class Slab {
       return bytes[at + VALIDATED_AT] == 1;
     }
 
-    /** Session of the record, 0 if none. */
+    /** Returns the session id, or 0 if there is none. */
     public long session() {
       return Bytes.getLong(bytes, at + 8);
     }
 
-    /** Sequence number within the session, 0 if none. */
+    /** Returns the sequence number within the session, or 0 if there is none. */
     public long sequence() {
       return Bytes.getLong(bytes, at + 16);
     }
 
-    /** Results of lower sequence numbers are no longer needed by the client. */
+    /** Returns the sequence number below which the client no longer needs results. */
     public long acknowledgedBelow() {
       return Bytes.getLong(bytes, at + 24);
     }
 
-    /** Length of the payload in bytes. */
+    /** Returns the size of the payload. */
     public int payloadBytes() {
       return Bytes.getInt(bytes, at + 4);
     }
 
-    /** A copy of the payload. */
+    /** Returns a copy of the payload. */
     public byte[] payload() {
       int from = at + RECORD_HEADER_BYTES;
       return Arrays.copyOfRange(bytes, from, from + payloadBytes());

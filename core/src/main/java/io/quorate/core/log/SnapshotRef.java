@@ -6,17 +6,17 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A complete snapshot: the state after every command of the log up to {@code slot}.
+ * Describes a complete snapshot of the state after all entries up to {@code slot}.
  *
- * @param id unique name within the group: slot, epoch and a nonce; names the files
- * @param slot last slot that the state includes
- * @param epoch epoch of the entry at {@code slot}
+ * @param id the name of its files, built from the slot, epoch and a nonce; unique within the group
+ * @param slot the last included slot
+ * @param epoch the epoch of the entry at {@code slot}
  * @param hash H(slot), to which the rest of the log must link
- * @param lastIndex index of the last command included
- * @param timeFloorNanos earliest consensus time of the entry after it
- * @param configuration body of the last configuration entry up to {@code slot}; empty if none
- * @param sizeBytes length of the snapshot as one stream
- * @param sha256 of that stream, 32 bytes
+ * @param lastIndex the index of the last included command
+ * @param timeFloorNanos the earliest consensus time of the next entry
+ * @param configuration the body of the last included configuration entry, or empty if there is none
+ * @param sizeBytes the length of the snapshot stream
+ * @param sha256 the 32-byte hash of that stream
  */
 public record SnapshotRef(
     String id,
@@ -29,7 +29,7 @@ public record SnapshotRef(
     long sizeBytes,
     byte[] sha256) {
 
-  /** What the log that continues this snapshot has as its base. */
+  /** Returns the base of a log that continues from this snapshot. */
   public LogBase base() {
     return new LogBase(slot, epoch, hash);
   }

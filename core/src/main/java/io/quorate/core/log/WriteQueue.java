@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The writes that are not durable yet, in order, and how far each brings the log. */
+/** Tracks the writes in flight, in order, with the last slot that each makes durable. */
 public final class WriteQueue {
-  /** How long after its last write a quiet disk is told what was committed since. */
+  /** How long after the last write the commit marker is written on its own. */
   private static final long NOTE_AFTER_NANOS = 50_000_000;
 
   private static final class Pending {
@@ -31,10 +31,10 @@ public final class WriteQueue {
   private long noted;
   private long lastNanos;
 
-  /** Nothing was written yet. */
+  /** Creates an empty queue. */
   public WriteQueue() {}
 
-  /** Numbers the next write. */
+  /** Creates the next write and assigns its token. */
   public DurableWrite next(
       byte @Nullable [] hardState,
       List<Entry> repair,
@@ -50,7 +50,7 @@ public final class WriteQueue {
     }
     DurableWrite next =
         new DurableWrite(lastToken, hardState, repair, truncateFrom, base, append, committed);
-    if (!next.isNote()) { // which nobody waits for
+    if (!next.isNote()) { // Nothing waits for a commit marker.
       pending.addLast(new Pending(lastToken, lastSlot, nowNanos));
     }
     noted = committed;
@@ -58,20 +58,20 @@ public final class WriteQueue {
     return next;
   }
 
-  /** The disk was found with a note that everything up to {@code committed} is committed. */
+  /** Restores the commit marker found on disk. */
   public void restoreNote(long committed) {
     noted = committed;
   }
 
-  /**
-   * Whether a write is due for no other reason than to note what is committed: other writes carry
-   * that along.
-   */
+  /** Returns true if the commit marker needs a write of its own. Normally other writes carry it. */
   public boolean noteIsDue(long committed, long nowNanos) {
     return committed > noted && pending.isEmpty() && nowNanos - lastNanos >= NOTE_AFTER_NANOS;
   }
 
-  /** Entries from {@code slot} on, written or not, no longer count. */
+  /**
+   * Records a truncation, so that pending writes do not report {@code slot} or later slots as
+   * durable.
+   */
   public void truncateFrom(long slot) {
     for (Pending write : pending) {
       write.lastSlot = Math.min(write.lastSlot, slot - 1);
@@ -79,7 +79,8 @@ public final class WriteQueue {
   }
 
   /**
-   * Finishes writes; returns the last slot that they made durable, 0 if they were finished before.
+   * Completes the writes up to the token. Returns the last slot that they made durable, or 0 if
+   * none was pending.
    */
   public long done(long token) {
     Check.that(token <= lastToken, "write %s was never begun, the last is %s", token, lastToken);
@@ -91,17 +92,20 @@ public final class WriteQueue {
     return reached;
   }
 
-  /** Whether the last hard state that was written is durable. */
+  /** Returns true if the most recently written hard state is durable. */
   public boolean hardStateDurable() {
     return hardStateToken <= doneToken;
   }
 
-  /** Whether nothing is under way. */
+  /** Returns true if no write is in flight. */
   public boolean idle() {
     return pending.isEmpty();
   }
 
-  /** When the oldest unfinished write began; {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * Returns the start time of the oldest write in flight, or {@link Long#MAX_VALUE} if there is
+   * none.
+   */
   public long oldestNanos() {
     return pending.isEmpty() ? Long.MAX_VALUE : pending.getFirst().sinceNanos;
   }

@@ -19,8 +19,9 @@ public interface Actor {
 
   /**
    * Performs a bounded amount of pending work.
+   *
    * @return the monotonic time at which to run again without being woken: at most {@code
-   * now.monotonicNanos()} if work remains, or {@link Long#MAX_VALUE} if the actor is idle
+   *     now.monotonicNanos()} if work remains, or {@link Long#MAX_VALUE} if the actor is idle
    */
   long turn(Now now);
 }

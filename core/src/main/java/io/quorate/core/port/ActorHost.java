@@ -4,18 +4,12 @@ package io.quorate.core.port;
 
 import java.time.Duration;
 
-/**
- * Schedules actors. Apart from the adapters, only the host creates threads.
- */
+/** Schedules actors. Apart from the adapters, only the host creates threads. */
 public interface ActorHost {
 
-  /**
-   * Controls a running actor.
-   */
+  /** Controls a running actor. */
   interface Handle extends AutoCloseable {
-    /**
-     * Requests a turn. Thread-safe, and cheap if a turn is already pending.
-     */
+    /** Requests a turn. Thread-safe, and cheap if a turn is already pending. */
     void wake();
 
     /**
@@ -27,14 +21,13 @@ public interface ActorHost {
       wake();
     }
 
-    /**
-     * Stops the actor and waits for its current turn to finish.
-     */
+    /** Stops the actor and waits for its current turn to finish. */
     @Override
     void close();
 
     /**
      * Stops the actor and waits up to the timeout for its current turn to finish.
+     *
      * @return false if the turn is still running
      */
     default boolean close(Duration timeout) {
@@ -43,18 +36,15 @@ public interface ActorHost {
     }
   }
 
-  /**
-   * Handles an exception thrown by a turn. The actor does not run again.
-   */
+  /** Handles an exception thrown by a turn. The actor does not run again. */
   interface FailureHandler {
-    /**
-     * Called on the thread that ran the turn.
-     */
+    /** Called on the thread that ran the turn. */
     void onFailure(Throwable failure);
   }
 
   /**
    * Starts running an actor.
+   *
    * @param name the thread name
    */
   Handle host(String name, Actor actor, FailureHandler onFailure);

@@ -10,25 +10,22 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import java.util.List;
 
-/**
- * A consensus protocol. It creates replica cores and provides the codec for their messages.
- */
+/** A consensus protocol. It creates replica cores and provides the codec for their messages. */
 public interface Backend {
 
-  /**
-   * Returns the name used in the configuration, such as {@code raft}.
-   */
+  /** Returns the name used in the configuration, such as {@code raft}. */
   String name();
 
   /**
    * A protocol's requirements on the runtime.
+   *
    * @param objects whether the log is kept in an object store
    * @param batchBytesMax the maximum batch size, or 0 for the runtime's limit
    * @param batchCommandsMax the maximum number of commands per batch, or 0 for the runtime's limit
    * @param snapshotEverySlots the maximum number of slots between snapshots, regardless of entry
-   * size
+   *     size
    * @param checkpointsInLog whether all replicas take snapshots at the same slots, which the leader
-   * marks in the log; otherwise each replica decides by how much it has applied
+   *     marks in the log; otherwise each replica decides by how much it has applied
    */
   record Needs(
       boolean objects,
@@ -36,20 +33,14 @@ public interface Backend {
       int batchCommandsMax,
       long snapshotEverySlots,
       boolean checkpointsInLog) {
-    /**
-     * No special requirements.
-     */
+    /** No special requirements. */
     public static final Needs NONE = new Needs(false, 0, 0, Long.MAX_VALUE, false);
 
-    /**
-     * Requires only that checkpoints are marked in the log.
-     */
+    /** Requires only that checkpoints are marked in the log. */
     public static final Needs CHECKPOINTS = new Needs(false, 0, 0, Long.MAX_VALUE, true);
   }
 
-  /**
-   * Returns the protocol's requirements on the runtime.
-   */
+  /** Returns the protocol's requirements on the runtime. */
   default Needs needs() {
     return Needs.NONE;
   }
@@ -62,9 +53,7 @@ public interface Backend {
     return false;
   }
 
-  /**
-   * Thrown if the protocol cannot perform the requested recovery.
-   */
+  /** Thrown if the protocol cannot perform the requested recovery. */
   final class CannotRecover extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -76,9 +65,7 @@ public interface Backend {
               + " choose another survivor, or restore a backup");
     }
 
-    /**
-     * Creates an exception whose message gives the reason and an alternative.
-     */
+    /** Creates an exception whose message gives the reason and an alternative. */
     public CannotRecover(String message) {
       super(message);
     }
@@ -87,6 +74,7 @@ public interface Backend {
   /**
    * Returns the initial hard state for a replica whose disk was lost. It distinguishes the replica
    * from a new one, because the replica may have made promises that it no longer remembers.
+   *
    * @param members the number of members in the group
    * @throws CannotRecover if the protocol cannot recover such a replica
    */
@@ -98,6 +86,7 @@ public interface Backend {
   /**
    * Returns the initial hard state for a replica restored from a backup. Its log starts after the
    * backup's snapshot and continues in epochs above {@code epoch}.
+   *
    * @param base the last position that the snapshot covers, which is the same for all members
    * @throws CannotRecover if the protocol keeps no such state on the replica's disk
    */
@@ -107,6 +96,7 @@ public interface Backend {
 
   /**
    * The state with which a replica continues after all other members are abandoned.
+   *
    * @param configuration the entry to append, which makes the replica the only member
    * @param hardState the hard state to write with that entry
    */
@@ -115,6 +105,7 @@ public interface Backend {
   /**
    * Turns a surviving replica into a single-member group that keeps the replica's whole log,
    * committed or not.
+   *
    * @param found the state recovered from the replica's disk
    * @throws CannotRecover if the protocol needs no forced recovery, or the log is incomplete
    */
@@ -134,6 +125,7 @@ public interface Backend {
 
   /**
    * Returns the members that a configuration entry lists, in ascending order.
+   *
    * @param configuration the body of the last configuration entry, or empty if there is none
    * @return an empty list if the body does not specify the members
    */
@@ -141,13 +133,9 @@ public interface Backend {
     return List.of();
   }
 
-  /**
-   * Creates the core of one replica.
-   */
+  /** Creates the core of one replica. */
   ReplicaCore core(Seat seat);
 
-  /**
-   * Returns the thread-safe codec for the protocol's messages.
-   */
+  /** Returns the thread-safe codec for the protocol's messages. */
   MessageCodec codec();
 }

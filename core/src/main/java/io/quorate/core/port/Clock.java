@@ -4,9 +4,7 @@ package io.quorate.core.port;
 
 import io.quorate.core.protocol.Now;
 
-/**
- * The local monotonic clock and wall clock.
- */
+/** The local monotonic clock and wall clock. */
 public interface Clock {
 
   /** Reads both clocks. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Traces individual session commands. Clients and replicas identify a command by the same numbers,
  * so spans from different processes can be correlated without sending a trace context.
+ *
  * <p>Methods run on the threads that process the command, and clients call them with the session
  * lock held. They must not block or throw.
  */
@@ -18,24 +19,22 @@ public interface CommandTracer {
 
   /**
    * Identifies a command across retries and replicas.
+   *
    * @param nonce the random value with which the client opened the session
    * @param session the session id
    * @param sequence the sequence number within the session
    */
   record Command(Nonce nonce, long session, long sequence) {}
 
-  /**
-   * Receives the outcome of a call once, on the thread that delivers the response.
-   */
+  /** Receives the outcome of a call once, on the thread that delivers the response. */
   interface Ending {
-    /**
-     * Reports the outcome. Exactly one argument is non-null.
-     */
+    /** Reports the outcome. Exactly one argument is non-null. */
     void ended(@Nullable Receipt receipt, @Nullable Throwable failure);
   }
 
   /**
    * The execution of a command on one replica. All times are nanoseconds since 1970.
+   *
    * @param failed whether the state machine threw
    * @param beganNanos when execution started
    * @param led the batch timings if this replica admitted the command as leader, otherwise null
@@ -53,6 +52,7 @@ public interface CommandTracer {
 
   /**
    * The timings of a batch on the leader.
+   *
    * @param takenNanos when its first command arrived
    * @param proposedNanos when it was proposed
    */
@@ -72,20 +72,17 @@ public interface CommandTracer {
    */
   boolean traces(Nonce nonce, long sequence);
 
-  /**
-   * Returns the calling thread's trace context, to be passed to {@link #submitted}.
-   */
+  /** Returns the calling thread's trace context, to be passed to {@link #submitted}. */
   Object caller();
 
   /**
    * Called when a client starts sending a sampled command.
+   *
    * @param group the group, or null if the client does not know it
    * @param caller the result of {@link #caller} on the submitting thread
    */
   Ending submitted(@Nullable GroupId group, Command command, Object caller);
 
-  /**
-   * Called after a replica executes a sampled command. Retries cause no further calls.
-   */
+  /** Called after a replica executes a sampled command. Retries cause no further calls. */
   void applied(Applied applied);
 }

@@ -4,31 +4,24 @@ package io.quorate.core.port;
 
 /**
  * The free space status of a replica's disk.
+ *
  * @param text one sentence that gives the disk, its free space and the fix; empty if there is
- * enough space
+ *     enough space
  */
 public record DiskRoom(Level level, String text) {
 
-  /**
-   * Determines which writes are allowed.
-   */
+  /** Determines which writes are allowed. */
   public enum Level {
-    /**
-     * All writes are allowed.
-     */
+    /** All writes are allowed. */
     ENOUGH,
     /**
      * Only the reserve is left. It is used for writes that free space or keep the group running.
      */
     SCARCE,
-    /**
-     * The reserve is almost exhausted. Only hard state, such as votes, may be written.
-     */
+    /** The reserve is almost exhausted. Only hard state, such as votes, may be written. */
     NONE
   }
 
-  /**
-   * The status of a disk with enough free space.
-   */
+  /** The status of a disk with enough free space. */
   public static final DiskRoom ENOUGH = new DiskRoom(Level.ENOUGH, "");
 }

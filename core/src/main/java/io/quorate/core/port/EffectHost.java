@@ -7,13 +7,9 @@ import io.quorate.api.effect.EffectOptions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a replica's side effect handlers. Its methods never block.
- */
+/** Runs a replica's side effect handlers. Its methods never block. */
 public interface EffectHost {
-  /**
-   * A host without handlers.
-   */
+  /** A host without handlers. */
   EffectHost NONE =
       new EffectHost() {
         @Override
@@ -27,34 +23,22 @@ public interface EffectHost {
         }
       };
 
-  /**
-   * Receives the outcome of an attempt once, on any thread.
-   */
+  /** Receives the outcome of an attempt once, on any thread. */
   interface Listener {
-    /**
-     * Reports success. The answer is a state machine command, or null.
-     */
+    /** Reports success. The answer is a state machine command, or null. */
     void done(byte @Nullable [] answer);
 
-    /**
-     * Reports a failure. If {@code forGood} is true, the effect must not be retried.
-     */
+    /** Reports a failure. If {@code forGood} is true, the effect must not be retried. */
     void failed(String trouble, boolean forGood);
   }
 
-  /**
-   * An attempt in progress.
-   */
+  /** An attempt in progress. */
   interface Running {
-    /**
-     * Cancels the attempt because its result is no longer needed.
-     */
+    /** Cancels the attempt because its result is no longer needed. */
     void stop();
   }
 
-  /**
-   * Returns the options of each effect type that has a handler. The result never changes.
-   */
+  /** Returns the options of each effect type that has a handler. The result never changes. */
   Map<String, EffectOptions> types();
 
   /** Begins an attempt. */

@@ -27,14 +27,10 @@ public interface Gateway {
      */
     void done(long tag, long index, long epoch, byte[] result);
 
-    /**
-     * Reports that the call ended without a result.
-     */
+    /** Reports that the call ended without a result. */
     void refused(long tag, Refusal refusal);
 
-    /**
-     * Marks the end of a batch of responses.
-     */
+    /** Marks the end of a batch of responses. */
     void flush();
   }
 
@@ -71,26 +67,16 @@ public interface Gateway {
     submit(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
   }
 
-  /**
-   * Queries the state machine.
-   */
+  /** Queries the state machine. */
   void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag);
 
-  /**
-   * The subject of a request that the runtime answers instead of the state machine.
-   */
+  /** The subject of a request that the runtime answers instead of the state machine. */
   enum Subject {
-    /**
-     * Pending side effects; see {@code core.outbox.EffectPage}.
-     */
+    /** Pending side effects; see {@code core.outbox.EffectPage}. */
     EFFECTS(1),
-    /**
-     * Events published by the state machine; see {@code core.events.EventPage}.
-     */
+    /** Events published by the state machine; see {@code core.events.EventPage}. */
     EVENTS(2),
-    /**
-     * The group's membership; see {@code core.group.GroupView}.
-     */
+    /** The group's membership; see {@code core.group.GroupView}. */
     MEMBERS(3),
     /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotLoan}. */
     SNAPSHOTS(4),
@@ -103,16 +89,12 @@ public interface Gateway {
       this.number = number;
     }
 
-    /**
-     * Returns the number that identifies this subject on the wire.
-     */
+    /** Returns the number that identifies this subject on the wire. */
     public int number() {
       return number;
     }
 
-    /**
-     * Returns the subject with this number, or null if it is unknown to this release.
-     */
+    /** Returns the subject with this number, or null if it is unknown to this release. */
     public static @Nullable Subject ofNumber(int number) {
       for (Subject subject : values()) {
         if (subject.number == number) {
@@ -123,21 +105,15 @@ public interface Gateway {
     }
   }
 
-  /**
-   * Sends a request about the given subject.
-   */
+  /** Sends a request about the given subject. */
   default void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
     sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, "nothing is known here of " + subject));
     sink.flush();
   }
 
-  /**
-   * Sends an administrative request.
-   */
+  /** Sends an administrative request. */
   void admin(AdminCommand command, ReplySink sink, long tag);
 
-  /**
-   * Sends all buffered requests.
-   */
+  /** Sends all buffered requests. */
   void flush();
 }

@@ -16,22 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LogStore extends AutoCloseable {
 
-  /**
-   * Thrown if the disk fails or holds invalid data. The replica halts without retrying.
-   */
+  /** Thrown if the disk fails or holds invalid data. The replica halts without retrying. */
   final class StorageFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Creates an exception whose message gives the failed file or operation, and the fix.
-     */
+    /** Creates an exception whose message gives the failed file or operation, and the fix. */
     public StorageFault(String message) {
       super(message);
     }
 
-    /**
-     * Creates an exception whose message gives the failed file or operation, and the fix.
-     */
+    /** Creates an exception whose message gives the failed file or operation, and the fix. */
     public StorageFault(String message, Throwable cause) {
       super(message, cause);
     }
@@ -44,16 +38,12 @@ public interface LogStore extends AutoCloseable {
   final class NoSpace extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Creates an exception whose message gives the failed write and the fix.
-     */
+    /** Creates an exception whose message gives the failed write and the fix. */
     public NoSpace(String message) {
       super(message);
     }
 
-    /**
-     * Creates an exception whose message gives the failed write and the fix.
-     */
+    /** Creates an exception whose message gives the failed write and the fix. */
     public NoSpace(String message, Throwable cause) {
       super(message, cause);
     }
@@ -71,6 +61,7 @@ public interface LogStore extends AutoCloseable {
 
     /**
      * Creates an exception whose message gives the damage and the manual fix.
+     *
      * @param before the intact entries that were read before the damage
      * @param slots consecutive damaged slots, starting with the first one that the read found
      */
@@ -80,16 +71,12 @@ public interface LogStore extends AutoCloseable {
       this.slots = slots;
     }
 
-    /**
-     * Returns the intact entries from the first requested slot up to the damage.
-     */
+    /** Returns the intact entries from the first requested slot up to the damage. */
     public List<Entry> before() {
       return before;
     }
 
-    /**
-     * Returns one or more consecutive damaged slots, in ascending order.
-     */
+    /** Returns one or more consecutive damaged slots, in ascending order. */
     public List<FaultySlot> slots() {
       return slots;
     }
@@ -97,26 +84,27 @@ public interface LogStore extends AutoCloseable {
 
   /**
    * Reads and verifies the whole log. Called once, before any other method.
+   *
    * <p>A damaged entry whose header copy is intact is reported as faulty until a write repairs it.
    * If synced writes were lost, {@link DurableState#headCertain} is false, regardless of the log's
    * length.
+   *
    * @param snapshot the newest complete snapshot, which is passed through to the result
    * @param tailBytesMax how many bytes of entries to return from the end of the log; the last entry
-   * is always included, because the next one links to it
+   *     is always included, because the next one links to it
    * @throws StorageFault if synced entries are damaged and cannot be identified; the message gives
-   * the location
+   *     the location
    */
   DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax);
 
   /**
    * Performs the writes in order, with one sync. Once this returns, they survive a power loss.
+   *
    * @throws NoSpace if the disk is full; nothing was written, and the writes can be retried
    */
   void write(List<DurableWrite> writes);
 
-  /**
-   * Checks the free disk space. Called by the writer thread.
-   */
+  /** Checks the free disk space. Called by the writer thread. */
   default DiskRoom room() {
     return DiskRoom.ENOUGH;
   }
@@ -124,19 +112,16 @@ public interface LogStore extends AutoCloseable {
   /**
    * Reads and verifies consecutive entries starting at {@code fromSlot}. Only the first entry may
    * exceed {@code bytesMax}. Returns an empty list if that slot has been compacted.
+   *
    * @throws DamagedEntries if the read reaches a faulty entry
    * @throws StorageFault if the read reaches damage that cannot be identified
    */
   List<Entry> read(long fromSlot, long throughSlot, int bytesMax);
 
-  /**
-   * Returns the approximate size of the log on disk.
-   */
+  /** Returns the approximate size of the log on disk. */
   long sizeBytes();
 
-  /**
-   * Closes the files. All writes are already durable. This method is idempotent.
-   */
+  /** Closes the files. All writes are already durable. This method is idempotent. */
   @Override
   void close();
 }

@@ -15,9 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ObjectCounters {
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-  /**
-   * Counts one request and its outcome.
-   */
+  /** Counts one request and its outcome. */
   public void count(ObjectRequest request, ObjectResult result) {
     add(kind(request) + "." + outcome(result), 1);
     long up = request.bytes().length;
@@ -29,18 +27,14 @@ public final class ObjectCounters {
     }
   }
 
-  /**
-   * Returns the current values of all non-zero counters.
-   */
+  /** Returns the current values of all non-zero counters. */
   public SortedMap<String, Long> snapshot() {
     SortedMap<String, Long> picture = new TreeMap<>();
     counts.forEach((name, count) -> picture.put(name, count.sum()));
     return picture;
   }
 
-  /**
-   * Returns the first part of a counter's name.
-   */
+  /** Returns the first part of a counter's name. */
   public static String kind(ObjectRequest request) {
     return switch (request) {
       case ObjectRequest.Get get -> "get";
@@ -52,9 +46,7 @@ public final class ObjectCounters {
     };
   }
 
-  /**
-   * Returns the second part of a counter's name.
-   */
+  /** Returns the second part of a counter's name. */
   public static String outcome(ObjectResult result) {
     return switch (result) {
       case ObjectResult.Stored stored -> "stored";

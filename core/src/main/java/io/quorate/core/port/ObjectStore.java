@@ -14,9 +14,7 @@ import java.util.TreeMap;
  */
 public interface ObjectStore extends AutoCloseable {
 
-  /**
-   * A placeholder for backends that use no object store.
-   */
+  /** A placeholder for backends that use no object store. */
   ObjectStore NONE =
       new ObjectStore() {
         @Override
@@ -28,13 +26,9 @@ public interface ObjectStore extends AutoCloseable {
         public void close() {}
       };
 
-  /**
-   * Receives the result of one request.
-   */
+  /** Receives the result of one request. */
   interface Listener {
-    /**
-     * Called on any thread when the request completes. Must not block.
-     */
+    /** Called on any thread when the request completes. Must not block. */
     void onDone(ObjectResult result);
   }
 
@@ -53,9 +47,7 @@ public interface ObjectStore extends AutoCloseable {
     return new TreeMap<>();
   }
 
-  /**
-   * Closes the store. Requests in flight complete as {@code Unclear}.
-   */
+  /** Closes the store. Requests in flight complete as {@code Unclear}. */
   @Override
   void close();
 }

@@ -2,9 +2,7 @@
 
 package io.quorate.core.port;
 
-/**
- * The in-process gateway of a replica, which transports expose to remote clients.
- */
+/** The in-process gateway of a replica, which transports expose to remote clients. */
 public interface ReplicaDoor extends Gateway {
 
   /**
@@ -14,8 +12,6 @@ public interface ReplicaDoor extends Gateway {
     flush();
   }
 
-  /**
-   * Returns a recent status report without blocking.
-   */
+  /** Returns a recent status report without blocking. */
   ReplicaReport report();
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A replica's status report for operators.
+ *
  * @param backend the name of the protocol
  * @param protocol the status of the core
  * @param appliedSlot the last applied slot
@@ -55,9 +56,7 @@ public record ReplicaReport(
   /** The counter with the index up to which a majority has the same results. */
   public static final String VERIFIED_INDEX = "verified_index";
 
-  /**
-   * Creates a report without role history.
-   */
+  /** Creates a report without role history. */
   public ReplicaReport(
       GroupId group,
       String backend,

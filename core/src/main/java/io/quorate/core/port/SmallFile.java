@@ -5,13 +5,12 @@ package io.quorate.core.port;
 import io.quorate.core.port.LogStore.StorageFault;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A small file next to a replica's log that is replaced atomically. Its methods block.
- */
+/** A small file next to a replica's log that is replaced atomically. Its methods block. */
 public interface SmallFile {
 
   /**
    * Returns the content, or null if the file was never written.
+   *
    * @throws StorageFault if the file cannot be read
    */
   byte @Nullable [] read();
@@ -19,6 +18,7 @@ public interface SmallFile {
   /**
    * Replaces the content. A crash leaves either the old or the new content. Once this returns, the
    * new content survives a power loss.
+   *
    * @throws StorageFault if the file cannot be written; the old content is kept
    */
   void replace(byte[] bytes);

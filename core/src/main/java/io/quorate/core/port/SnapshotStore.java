@@ -16,15 +16,11 @@ public interface SnapshotStore extends AutoCloseable {
 
   /** Writes the content of a snapshot; called once. */
   interface Content {
-    /**
-     * Writes the whole content to the stream.
-     */
+    /** Writes the whole content to the stream. */
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /**
-   * Returns the complete snapshots in slot order. Damaged ones are logged and omitted.
-   */
+  /** Returns the complete snapshots in slot order. Damaged ones are logged and omitted. */
   List<SnapshotRef> list();
 
   /**
@@ -37,6 +33,7 @@ public interface SnapshotStore extends AutoCloseable {
 
   /**
    * Stores a local snapshot durably.
+   *
    * @param draft the reference without size and SHA-256, which are computed while writing
    * @return the complete reference
    * @throws LogStore.NoSpace if the disk is full; no partial snapshot is left
@@ -57,8 +54,9 @@ public interface SnapshotStore extends AutoCloseable {
   /**
    * Writes a snapshot chunk received from a peer. Offset 0 restarts the transfer, and other
    * out-of-order chunks are ignored.
+   *
    * @return the offset of the next chunk; {@link SnapshotRef#sizeBytes()} once the snapshot is
-   * verified, durable and listed; or 0 if its checksum is wrong and the transfer must restart
+   *     verified, durable and listed; or 0 if its checksum is wrong and the transfer must restart
    * @throws LogStore.NoSpace if the disk is full; no partial snapshot is left
    */
   long receive(SnapshotRef snapshot, long offset, byte[] bytes);

@@ -22,9 +22,7 @@ public interface Transport extends AutoCloseable {
    * otherwise.
    */
   interface Listener {
-    /**
-     * Delivers a message. Processing may be deferred until {@link #flush}.
-     */
+    /** Delivers a message. Processing may be deferred until {@link #flush}. */
     void onMessage(NodeId from, ProtocolMessage message);
 
     /**
@@ -33,9 +31,7 @@ public interface Transport extends AutoCloseable {
      */
     default void flush() {}
 
-    /**
-     * Returns the handshake to send on a new connection to a peer.
-     */
+    /** Returns the handshake to send on a new connection to a peer. */
     default Greeting greeting(NodeId to) {
       return Greeting.NOTHING;
     }
@@ -43,6 +39,7 @@ public interface Transport extends AutoCloseable {
     /**
      * Checks a peer's handshake. The transport must not deliver the peer's messages before this
      * returns. May block on disk I/O.
+     *
      * @return the reason for rejecting the peer in one sentence, or null to accept it
      */
     default @Nullable String meet(NodeId from, Greeting theirs) {
@@ -63,15 +60,11 @@ public interface Transport extends AutoCloseable {
      */
     default void lost(NodeId from) {}
 
-    /**
-     * Called after the connection to an accepted peer has ended. May block on disk I/O.
-     */
+    /** Called after the connection to an accepted peer has ended. May block on disk I/O. */
     default void parted(NodeId from) {}
   }
 
-  /**
-   * Starts accepting and opening connections. Called once.
-   */
+  /** Starts accepting and opening connections. Called once. */
   void start(Listener listener);
 
   /**
@@ -83,20 +76,17 @@ public interface Transport extends AutoCloseable {
   /**
    * Sets the members to keep connections to, and disconnects all other peers. Thread-safe and
    * non-blocking.
+   *
    * @param members may include this replica; an empty address means the configured one
    */
   default void members(List<Member> members) {}
 
-  /**
-   * Returns the counters of sent, received and dropped traffic since startup. Thread-safe.
-   */
+  /** Returns the counters of sent, received and dropped traffic since startup. Thread-safe. */
   default SortedMap<String, Long> counters() {
     return new TreeMap<>();
   }
 
-  /**
-   * Closes all connections.
-   */
+  /** Closes all connections. */
   @Override
   void close();
 }

@@ -6,15 +6,11 @@ import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 
-/**
- * Validation of received values, shared by the codecs of all protocols.
- */
+/** Validation of received values, shared by the codecs of all protocols. */
 public final class WireValues {
   private WireValues() {}
 
-  /**
-   * Decodes an entry and verifies its body.
-   */
+  /** Decodes an entry and verifies its body. */
   public static Entry entry(byte[] frame) throws MalformedMessage {
     try {
       Entry entry = Entry.decode(frame);
@@ -27,6 +23,7 @@ public final class WireValues {
 
   /**
    * Returns the value after checking that it is not negative.
+   *
    * @param what the name of the value in the error message
    */
   public static long notNegative(long value, String what) throws MalformedMessage {

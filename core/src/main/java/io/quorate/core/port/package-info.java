@@ -2,6 +2,7 @@
 
 /**
  * SPI: The runtime's interfaces to the network, disk, clock and threads.
+ *
  * <p>Each port has a contract test suite in {@code sim.contract} that every adapter must pass.
  */
 @NullMarked

@@ -6,14 +6,10 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRequest;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An administrative request to a replica.
- */
+/** An administrative request to a replica. */
 public sealed interface AdminCommand {
 
-  /**
-   * Transfers leadership to {@code target}, or to the best successor if it is null.
-   */
+  /** Transfers leadership to {@code target}, or to the best successor if it is null. */
   record TransferLeadership(@Nullable NodeId target) implements AdminCommand {}
 
   /**
@@ -28,8 +24,6 @@ public sealed interface AdminCommand {
    */
   record Leave() implements AdminCommand {}
 
-  /**
-   * Takes a snapshot now. The runtime handles this request without passing it to the core.
-   */
+  /** Takes a snapshot now. The runtime handles this request without passing it to the core. */
   record TakeSnapshot() implements AdminCommand {}
 }

@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the protocol outputs of a {@link ReplicaCore}, so that the hot path needs no lists. The
  * runtime executes them only after the step returns.
+ *
  * <p>A message passed to {@link #send} may be sent at any time. A message that must wait until a
  * write is durable is passed to {@link #persist} together with that write.
  */
 public interface Effects {
 
-  /**
-   * Sends a message without waiting for any write. The message may be lost.
-   */
+  /** Sends a message without waiting for any write. The message may be lost. */
   void send(Outgoing message);
 
   /**
@@ -31,6 +30,7 @@ public interface Effects {
 
   /**
    * Makes one attempt at an object store request, and reports {@link Event.ObjectDone}.
+   *
    * @param timeoutNanos how long to wait for the response
    */
   void object(long requestId, ObjectRequest request, long timeoutNanos);
@@ -38,6 +38,7 @@ public interface Effects {
   /**
    * Reads entries from the log asynchronously, and reports {@link Event.Loaded}. The entries must
    * be durable on this replica.
+   *
    * @param bytesMax the size limit, which only the first entry may exceed
    */
   void load(long loadId, long fromSlot, long throughSlot, int bytesMax);
@@ -60,14 +61,10 @@ public interface Effects {
    */
   void proposed(Proposal proposal, Entry entry);
 
-  /**
-   * Rejects a proposal that was definitely not appended to the log.
-   */
+  /** Rejects a proposal that was definitely not appended to the log. */
   void reject(Proposal proposal, Refusal why);
 
-  /**
-   * Allows the reads to be served from any state that has applied {@code slot}.
-   */
+  /** Allows the reads to be served from any state that has applied {@code slot}. */
   void answer(long readId, long slot);
 
   /**
@@ -79,14 +76,10 @@ public interface Effects {
     answer(readId, slot);
   }
 
-  /**
-   * Rejects reads that cannot be served with the requested consistency.
-   */
+  /** Rejects reads that cannot be served with the requested consistency. */
   void rejectRead(long readId, Refusal why);
 
-  /**
-   * Reports a change of role, epoch or leader.
-   */
+  /** Reports a change of role, epoch or leader. */
   void role(RoleChange change);
 
   /**
@@ -113,9 +106,7 @@ public interface Effects {
    */
   void install(SnapshotRef snapshot);
 
-  /**
-   * Completes an {@link Event.Admin} request. A null {@code why} means success.
-   */
+  /** Completes an {@link Event.Admin} request. A null {@code why} means success. */
   void adminDone(long requestId, @Nullable Refusal why);
 
   /**
@@ -124,23 +115,20 @@ public interface Effects {
    */
   default void members(Configuration inForce) {}
 
-  /**
-   * Halts the replica because of a fault that is unsafe to work around.
-   */
+  /** Halts the replica because of a fault that is unsafe to work around. */
   void halt(String reason);
 
   /**
    * Excludes the replica from the group, but keeps its process running to report the reason. Use
    * this if the replica's files are intact but unsafe to use in this group, so that a restart would
    * not help. The exclusion is not persisted: the core must decide again after every start.
+   *
    * @param reason one sentence with the problem and the fix
    */
   default void standAside(String reason) {
     halt(reason);
   }
 
-  /**
-   * Records a diagnostic message. Use it for rare events only.
-   */
+  /** Records a diagnostic message. Use it for rare events only. */
   void trace(Trace trace);
 }

@@ -9,24 +9,16 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 
-/**
- * A protocol input, passed to a replica's core.
- */
+/** A protocol input, passed to a replica's core. */
 public sealed interface Event {
 
-  /**
-   * The deadline returned by {@link ReplicaCore#deadlineNanos()} has been reached.
-   */
+  /** The deadline returned by {@link ReplicaCore#deadlineNanos()} has been reached. */
   record Tick() implements Event {
-    /**
-     * The shared instance.
-     */
+    /** The shared instance. */
     public static final Tick INSTANCE = new Tick();
   }
 
-  /**
-   * A message arrived. It may be delayed, duplicated or from another epoch.
-   */
+  /** A message arrived. It may be delayed, duplicated or from another epoch. */
   record Received(NodeId from, ProtocolMessage message) implements Event {}
 
   /**
@@ -63,6 +55,7 @@ public sealed interface Event {
    * Damaged entries were found after startup, while reading for a peer, applying or scrubbing. The
    * list may repeat earlier reports, and may include slots that have since been truncated, repaired
    * or compacted. It is delivered before the {@link Loaded} that the damage cut short.
+   *
    * <p>Only protocols that support repair receive it (see {@code Backend}). With other protocols,
    * the replica halts.
    */
@@ -71,28 +64,23 @@ public sealed interface Event {
   /** The state machine has applied everything up to {@code slot}. */
   record Applied(long slot) implements Event {}
 
-  /**
-   * A local snapshot is complete and durable, so the entries that it covers can be compacted.
-   */
+  /** A local snapshot is complete and durable, so the entries that it covers can be compacted. */
   record SnapshotSaved(SnapshotRef snapshot) implements Event {}
 
-  /**
-   * A snapshot chunk was read for a peer. It is empty if the snapshot no longer exists.
-   */
+  /** A snapshot chunk was read for a peer. It is empty if the snapshot no longer exists. */
   record SnapshotChunk(NodeId to, SnapshotRef snapshot, long offset, byte[] bytes)
       implements Event {}
 
   /**
    * A snapshot chunk from a peer was written.
+   *
    * @param nextOffset the offset of the next chunk, or 0 to restart the transfer
    * @param complete whether the whole snapshot is now verified and durable
    */
   record SnapshotReceived(SnapshotRef snapshot, long nextOffset, boolean complete)
       implements Event {}
 
-  /**
-   * A request made with {@link Effects#object} has completed.
-   */
+  /** A request made with {@link Effects#object} has completed. */
   record ObjectDone(long requestId, ObjectResult result) implements Event {}
 
   /**
@@ -101,8 +89,6 @@ public sealed interface Event {
    */
   record Room(boolean enough) implements Event {}
 
-  /**
-   * An administrative request arrived. The core responds with {@link Effects#adminDone}.
-   */
+  /** An administrative request arrived. The core responds with {@link Effects#adminDone}. */
   record Admin(long requestId, AdminCommand command) implements Event {}
 }

@@ -12,6 +12,7 @@ public final class Forgotten {
 
   /**
    * Returns the message for the operator.
+   *
    * @param epochHere the epoch of the committed entry
    * @param there describes what the leader has at that slot instead
    */

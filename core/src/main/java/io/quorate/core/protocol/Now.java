@@ -4,9 +4,10 @@ package io.quorate.core.protocol;
 
 /**
  * The time of a turn. The clocks are read once, after all inputs of the turn have arrived.
+ *
  * @param monotonicNanos the time for timeouts and leases; it never decreases, and is not comparable
- * between processes
+ *     between processes
  * @param wallNanos nanoseconds since 1970, used only for consensus time and never for safety. The
- * value passed to a core advances steadily even if the system clock jumps.
+ *     value passed to a core advances steadily even if the system clock jumps.
  */
 public record Now(long monotonicNanos, long wallNanos) {}

@@ -8,13 +8,12 @@ import org.jspecify.annotations.Nullable;
  * A request from a core to an object store, answered by {@link Event.ObjectDone}. The adapter must
  * make exactly one attempt, because retrying a conditional write would hide whether the first
  * attempt succeeded.
+ *
  * <p>Byte arrays must not be modified after the request is created.
  */
 public sealed interface ObjectRequest {
 
-  /**
-   * Returns the key, or the key prefix of a list request.
-   */
+  /** Returns the key, or the key prefix of a list request. */
   String key();
 
   /** Returns the content to store, or an empty array if this request stores nothing. */
@@ -29,8 +28,9 @@ public sealed interface ObjectRequest {
 
   /**
    * Reads a whole object.
+   *
    * @param unlessEtag if the object still has this ETag, the result is {@link
-   * ObjectResult.Unchanged}; null reads unconditionally
+   *     ObjectResult.Unchanged}; null reads unconditionally
    */
   record Get(String key, @Nullable String unlessEtag) implements ObjectRequest {}
 
@@ -40,18 +40,15 @@ public sealed interface ObjectRequest {
   /** Replaces the object if it still has this ETag ({@code If-Match}). */
   record Replace(String key, byte[] bytes, String etag) implements ObjectRequest {}
 
-  /**
-   * Writes the object unconditionally. Use it only for keys that are never reused.
-   */
+  /** Writes the object unconditionally. Use it only for keys that are never reused. */
   record Put(String key, byte[] bytes) implements ObjectRequest {}
 
-  /**
-   * Deletes the object if it exists.
-   */
+  /** Deletes the object if it exists. */
   record Delete(String key) implements ObjectRequest {}
 
   /**
    * Lists keys in no particular order.
+   *
    * @param key the key prefix
    * @param continuation the continuation token of the previous page, or null for the first page
    */

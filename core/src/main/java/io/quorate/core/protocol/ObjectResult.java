@@ -4,18 +4,14 @@ package io.quorate.core.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The outcome of one attempt at an {@link ObjectRequest}.
- */
+/** The outcome of one attempt at an {@link ObjectRequest}. */
 public sealed interface ObjectResult {
   /** Returns true if the attempt failed for a reason that may not affect the next one. */
   default boolean isTransient() {
     return this instanceof Unclear || this instanceof Throttled || this instanceof Conflict;
   }
 
-  /**
-   * The write took effect at some point between the request and this result.
-   */
+  /** The write took effect at some point between the request and this result. */
   record Stored(String etag) implements ObjectResult {}
 
   /** A delete was executed, or there was nothing to delete. */
@@ -24,14 +20,10 @@ public sealed interface ObjectResult {
   /** A read found the object. */
   record Found(byte[] bytes, String etag) implements ObjectResult {}
 
-  /**
-   * HTTP 304: the object still has the ETag given in the request.
-   */
+  /** HTTP 304: the object still has the ETag given in the request. */
   record Unchanged() implements ObjectResult {}
 
-  /**
-   * HTTP 404: the object does not exist. If the request was a replace, nothing was written.
-   */
+  /** HTTP 404: the object does not exist. If the request was a replace, nothing was written. */
   record Absent() implements ObjectResult {}
 
   /**
@@ -40,9 +32,7 @@ public sealed interface ObjectResult {
    */
   record PreconditionFailed() implements ObjectResult {}
 
-  /**
-   * HTTP 409: the attempt conflicted with a concurrent request and wrote nothing.
-   */
+  /** HTTP 409: the attempt conflicted with a concurrent request and wrote nothing. */
   record Conflict() implements ObjectResult {}
 
   /**
@@ -54,6 +44,7 @@ public sealed interface ObjectResult {
   /**
    * The outcome is unknown after HTTP 500, a timeout or a lost connection. The request may have
    * been executed, or may still be executed at any later time.
+   *
    * @param what a description of the failure
    */
   record Unclear(String what) implements ObjectResult {}
@@ -61,26 +52,21 @@ public sealed interface ObjectResult {
   /**
    * The store rejected the request and wrote nothing. Retrying does not help. Causes include
    * missing permissions, a missing bucket, clock skew, a bad signature and a full store.
+   *
    * @param what a description of the problem and the fix
    * @param full whether the store is out of space
    */
   record Refused(String what, boolean full) implements ObjectResult {
-    /**
-     * Creates a refusal that is not caused by a full store.
-     */
+    /** Creates a refusal that is not caused by a full store. */
     public Refused(String what) {
       this(what, false);
     }
   }
 
-  /**
-   * One page of a listing.
-   */
+  /** One page of a listing. */
   record Listed(java.util.List<Item> items, @Nullable String continuation)
       implements ObjectResult {}
 
-  /**
-   * One object in a listing.
-   */
+  /** One object in a listing. */
   record Item(String key, long sizeBytes) {}
 }

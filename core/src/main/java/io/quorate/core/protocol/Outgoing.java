@@ -4,7 +4,5 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
 
-/**
- * A message and its destination.
- */
+/** A message and its destination. */
 public record Outgoing(NodeId to, ProtocolMessage message) {}

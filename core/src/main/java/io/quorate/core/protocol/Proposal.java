@@ -5,23 +5,15 @@ package io.quorate.core.protocol;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 
-/**
- * A batch of admitted commands that has not yet been assigned a slot.
- */
+/** A batch of admitted commands that has not yet been assigned a slot. */
 public interface Proposal {
 
-  /**
-   * Returns the number of commands.
-   */
+  /** Returns the number of commands. */
   int count();
 
-  /**
-   * Returns the size of the encoded commands.
-   */
+  /** Returns the size of the encoded commands. */
   int sizeBytes();
 
-  /**
-   * Seals the batch as the entry at {@code slot}. May be called only once.
-   */
+  /** Seals the batch as the entry at {@code slot}. May be called only once. */
   Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent);
 }

@@ -2,14 +2,10 @@
 
 package io.quorate.core.protocol;
 
-/**
- * A message between replicas. Each backend extends this interface with a sealed set of records.
- */
+/** A message between replicas. Each backend extends this interface with a sealed set of records. */
 public interface ProtocolMessage {
 
-  /**
-   * Returns the name of the message type, for traces and counters.
-   */
+  /** Returns the name of the message type, for traces and counters. */
   String name();
 
   /**

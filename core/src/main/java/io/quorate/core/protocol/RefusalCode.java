@@ -4,50 +4,34 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.error.ConsensusException.Outcome;
 
-/**
- * The reason why a command or read has no result. Each code implies an outcome for the command.
- */
+/** The reason why a command or read has no result. Each code implies an outcome for the command. */
 public enum RefusalCode {
   /** The state machine threw. */
   COMMAND_FAILED(1, Outcome.APPLIED),
-  /**
-   * The command was applied earlier, but its result is no longer cached.
-   */
+  /** The command was applied earlier, but its result is no longer cached. */
   RESULT_DROPPED(2, Outcome.APPLIED),
   /**
    * A later command acknowledged the sequence number. The command was applied or skipped: the
    * session table does not record which.
    */
   STALE_SEQUENCE(3, Outcome.INDETERMINATE),
-  /**
-   * This replica is not the leader.
-   */
+  /** This replica is not the leader. */
   NOT_LEADER(4, Outcome.NOT_APPLIED),
   /** A limit was hit before anything was logged. */
   OVERLOADED(5, Outcome.NOT_APPLIED),
-  /**
-   * The request exceeds the configured size limit.
-   */
+  /** The request exceeds the configured size limit. */
   TOO_LARGE(6, Outcome.NOT_APPLIED),
   /** A predecessor in the same ordered session is missing. */
   OUT_OF_ORDER(7, Outcome.NOT_APPLIED),
-  /**
-   * The sequence number is too far ahead of the client's last acknowledgement.
-   */
+  /** The sequence number is too far ahead of the client's last acknowledgement. */
   WINDOW_FULL(8, Outcome.NOT_APPLIED),
   /** The session is unknown or expired. */
   SESSION_EXPIRED(9, Outcome.NOT_APPLIED),
-  /**
-   * The group has reached its session limit.
-   */
+  /** The group has reached its session limit. */
   SESSION_LIMIT(10, Outcome.NOT_APPLIED),
-  /**
-   * The replica cannot serve the request yet, or not with the requested consistency.
-   */
+  /** The replica cannot serve the request yet, or not with the requested consistency. */
   NOT_READY(11, Outcome.NOT_APPLIED),
-  /**
-   * The configuration or the backend does not support the request.
-   */
+  /** The configuration or the backend does not support the request. */
   UNSUPPORTED(12, Outcome.NOT_APPLIED),
   /** The replica halted on a fault. */
   HALTED(13, Outcome.NOT_APPLIED),
@@ -55,13 +39,9 @@ public enum RefusalCode {
   CLOSED(14, Outcome.NOT_APPLIED),
   /** The answer, the connection or the leader was lost after the command may have been logged. */
   INDETERMINATE(15, Outcome.INDETERMINATE),
-  /**
-   * The command was proposed, but will never be committed.
-   */
+  /** The command was proposed, but will never be committed. */
   NOT_COMMITTED(16, Outcome.NOT_APPLIED),
-  /**
-   * The command was restricted to one epoch, which is not the current one.
-   */
+  /** The command was restricted to one epoch, which is not the current one. */
   EPOCH_OVER(17, Outcome.NOT_APPLIED);
 
   private final int number;
@@ -72,16 +52,12 @@ public enum RefusalCode {
     this.outcome = outcome;
   }
 
-  /**
-   * Returns the number that identifies this code on the wire.
-   */
+  /** Returns the number that identifies this code on the wire. */
   public int number() {
     return number;
   }
 
-  /**
-   * Returns the outcome of this attempt. Another attempt may still apply the command.
-   */
+  /** Returns the outcome of this attempt. Another attempt may still apply the command. */
   public Outcome outcome() {
     return outcome;
   }

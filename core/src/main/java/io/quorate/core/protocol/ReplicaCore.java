@@ -9,18 +9,15 @@ import io.quorate.core.log.LogView;
  * The protocol logic of one replica, as a deterministic state machine. A core has no clock, thread,
  * socket, file or randomness of its own, so the same inputs produce the same outputs in production
  * and in the simulator.
+ *
  * <p>Only the replica loop may call it.
  */
 public interface ReplicaCore {
 
-  /**
-   * Restores the state recovered from disk. Called once, before the first step.
-   */
+  /** Restores the state recovered from disk. Called once, before the first step. */
   void restore(DurableState state, Now now, Effects out);
 
-  /**
-   * Handles one protocol input. The runtime executes the outputs in order.
-   */
+  /** Handles one protocol input. The runtime executes the outputs in order. */
   void step(Event event, Now now, Effects out);
 
   /**
@@ -29,15 +26,14 @@ public interface ReplicaCore {
    */
   long deadlineNanos();
 
-  /**
-   * Reports how many commands are waiting to be submitted. Called before {@link #saturated}.
-   */
+  /** Reports how many commands are waiting to be submitted. Called before {@link #saturated}. */
   default void gathered(int commands) {}
 
   /**
    * Returns true if the pipeline is full. The runtime then keeps adding commands to the open batch
    * instead of submitting it, so batches grow with load. A core that delays a batch for a fixed
    * time must return the end of that time from {@link #deadlineNanos}.
+   *
    * @param full whether the open batch has reached its limit
    */
   boolean saturated(boolean full, Now now);
@@ -51,13 +47,9 @@ public interface ReplicaCore {
     return "";
   }
 
-  /**
-   * Returns the in-memory tail of the log. Only the replica loop may read it.
-   */
+  /** Returns the in-memory tail of the log. Only the replica loop may read it. */
   LogView log();
 
-  /**
-   * Returns an immutable status for metrics, administration and invariant checks.
-   */
+  /** Returns an immutable status for metrics, administration and invariant checks. */
   ReplicaStatus status();
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol state of a replica at one point in time.
+ *
  * @param phase the protocol's name for the state, such as {@code "pre-candidate"}
  * @param roleReason why the role last changed
  * @param firstSlot the first slot in the log
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param commitSlot the last slot known to be committed
  * @param peers the leader's view of its followers; empty on other replicas
  * @param details protocol-specific diagnostics with snake_case keys; may be empty, and must not be
- * modified
+ *     modified
  */
 public record ReplicaStatus(
     NodeId self,
@@ -41,9 +42,7 @@ public record ReplicaStatus(
    */
   public static final String ASIDE = "aside";
 
-  /**
-   * Creates a status without details.
-   */
+  /** Creates a status without details. */
   public ReplicaStatus(
       NodeId self,
       Role role,
@@ -73,6 +72,7 @@ public record ReplicaStatus(
 
   /**
    * The leader's view of one follower.
+   *
    * @param mode the protocol's name for the replication state
    * @param matchSlot the last slot known to be durable on the follower
    * @param silentNanos the time since the follower's last message

@@ -10,23 +10,20 @@ import java.util.random.RandomGenerator;
 
 /**
  * The identity and initial membership with which a core is created.
+ *
  * @param members the members in ascending order, used until the log has a configuration; empty if
- * this replica joins an existing group
+ *     this replica joins an existing group
  * @param address the advertised host and port, or empty if unknown
  * @param random a seeded generator, which is the only randomness that the core may use
  */
 public record Seat(
     GroupId group, NodeId self, List<NodeId> members, String address, RandomGenerator random) {
-  /**
-   * Creates a seat without an advertised address.
-   */
+  /** Creates a seat without an advertised address. */
   public Seat(GroupId group, NodeId self, List<NodeId> members, RandomGenerator random) {
     this(group, self, members, "", random);
   }
 
-  /**
-   * Checks that the members are sorted, so that all replicas see the same order.
-   */
+  /** Checks that the members are sorted, so that all replicas see the same order. */
   public Seat {
     Check.that(
         members.stream().sorted().toList().equals(members),

@@ -4,9 +4,7 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
 
-/**
- * A diagnostic message from a core. The runtime logs it, and the simulator records it.
- */
+/** A diagnostic message from a core. The runtime logs it, and the simulator records it. */
 public sealed interface Trace {
 
   /**
@@ -22,6 +20,7 @@ public sealed interface Trace {
 
   /**
    * A notable protocol step.
+   *
    * @param rule the protocol's name for the rule or step, such as {@code "raft §5.3 conflict"}
    */
   record Noted(String rule, String text) implements Trace {

@@ -3,6 +3,7 @@
 /**
  * SPI: The interface between a consensus protocol and the runtime. A protocol turns inputs into
  * outputs and performs no I/O.
+ *
  * <p>Starting points: {@link io.quorate.core.protocol.ReplicaCore}, {@link
  * io.quorate.core.protocol.Event}, {@link io.quorate.core.protocol.Effects}.
  */

@@ -7,19 +7,19 @@ import io.quorate.core.protocol.Now;
 /**
  * An election timeout that adapts to observed heartbeat delays. Followers use it to detect a failed
  * leader, and the leader uses it to detect a lost quorum.
+ *
  * <p>While heartbeats are on time, the configured timeout applies. If load, network latency or
  * garbage collection delays them, it grows to the heartbeat interval plus three times the longest
  * recent delay, up to a limit. Operators therefore need not know in advance how slow the machines
  * are. The recorded delay decays with a half-life of about 20 s.
+ *
  * <p>The timeout is never shorter than configured, because leases and votes rely on that.
  */
 public final class AdaptiveTimeout {
   private static final long DELAYS_BORNE = 3;
   private static final long SECOND = 1_000_000_000;
 
-  /**
-   * The number of seconds after which a recorded delay has fully decayed.
-   */
+  /** The number of seconds after which a recorded delay has fully decayed. */
   private static final long FORGOTTEN_AFTER = 900;
 
   /**
@@ -40,6 +40,7 @@ public final class AdaptiveTimeout {
 
   /**
    * Creates a timeout with no recorded delays.
+   *
    * @param minNanos the lower bound of the randomized timeout
    * @param maxNanos its upper bound while heartbeats are on time
    * @param mostNanos the limit to which the upper bound may grow
@@ -79,32 +80,24 @@ public final class AdaptiveTimeout {
     return now.monotonicNanos() - dueNanos > intervalNanos / 2;
   }
 
-  /**
-   * Returns the current lower bound of the timeout.
-   */
+  /** Returns the current lower bound of the timeout. */
   public long minNanos(Now now) {
     fade(now.monotonicNanos());
     long wanted = intervalNanos + DELAYS_BORNE * lateNanos;
     return Math.max(minNanos, Math.min((long) (mostNanos / spread), wanted));
   }
 
-  /**
-   * Returns the current upper bound of the timeout.
-   */
+  /** Returns the current upper bound of the timeout. */
   public long maxNanos(Now now) {
     return (long) (minNanos(now) * spread);
   }
 
-  /**
-   * Returns the limit to which the upper bound may grow.
-   */
+  /** Returns the limit to which the upper bound may grow. */
   public long mostNanos() {
     return mostNanos;
   }
 
-  /**
-   * Describes the current timeout and the reason for any increase.
-   */
+  /** Describes the current timeout and the reason for any increase. */
   public String describe(Now now) {
     long min = minNanos(now);
     String range = min / 1_000_000 + " to " + maxNanos(now) / 1_000_000 + " ms of silence";

@@ -6,6 +6,7 @@ package io.quorate.core.quorum;
  * Retains the entries that a follower needs to catch up after receiving a snapshot. They are
  * released if the follower's lag doubles, so that a slow or dead follower cannot fill the leader's
  * disk.
+ *
  * <p>Rule: Keep the log behind a snapshot that was sent.
  */
 final class CatchUp {
@@ -15,9 +16,7 @@ final class CatchUp {
   private long judgedAt;
   private long lagMax = NONE;
 
-  /**
-   * Records that a snapshot at this slot is being sent to the follower.
-   */
+  /** Records that a snapshot at this slot is being sent to the follower. */
   void begin(long slot) {
     sent = slot;
     judgedAt = slot;
@@ -27,6 +26,7 @@ final class CatchUp {
   /**
    * Returns the last slot that may be compacted. Call this before each compaction, unless the
    * snapshot is still in flight.
+   *
    * @param match the last slot that the follower has acknowledged
    * @param newest the slot of the leader's newest snapshot
    */

@@ -14,18 +14,14 @@ final class CheckQuorum {
   private long heardNanos;
   private long excusedNanos = Long.MIN_VALUE;
 
-  /**
-   * Starts the check. Voters get the maximum timeout for their first response.
-   */
+  /** Starts the check. Voters get the maximum timeout for their first response. */
   CheckQuorum(AdaptiveTimeout patience, Now now) {
     this.patience = patience;
     this.sinceNanos = now.monotonicNanos();
     this.heardNanos = now.monotonicNanos();
   }
 
-  /**
-   * Ignores silence up to this time, because the group was idle. See {@link Quiescence}.
-   */
+  /** Ignores silence up to this time, because the group was idle. See {@link Quiescence}. */
   void excuse(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {
       heardNanos = untilNanos;
@@ -35,8 +31,9 @@ final class CheckQuorum {
 
   /**
    * Returns true if no quorum has responded within the timeout.
+   *
    * @param quorumHeardNanos the latest time since which a quorum has responded, or the start of the
-   * leadership if none has
+   *     leadership if none has
    * @param dueNanos when this check was due; if it runs late, responses may still be unread
    */
   boolean isTooLong(long quorumHeardNanos, long dueNanos, Now now) {

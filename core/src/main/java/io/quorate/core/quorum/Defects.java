@@ -7,15 +7,11 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.protocol.Effects;
 import java.util.List;
 
-/**
- * Checks for faults that a replica cannot recover from without an operator.
- */
+/** Checks for faults that a replica cannot recover from without an operator. */
 public final class Defects {
   private Defects() {}
 
-  /**
-   * Halts and returns true if the log has been compacted but its snapshot is missing.
-   */
+  /** Halts and returns true if the log has been compacted but its snapshot is missing. */
   public static boolean haltsWithoutSnapshot(DurableState state, Effects out) {
     if (state.snapshot() != null || state.base().slot() == 0) {
       return false;
@@ -29,6 +25,7 @@ public final class Defects {
 
   /**
    * Halts and returns true if the log is damaged and there is no peer to repair it from.
+   *
    * @param slots the damaged slots
    * @param alone whether this replica is the only voter
    */

@@ -18,9 +18,7 @@ public abstract class Follower {
   private long contactNanos;
   private @Nullable SnapshotTransfer transfer;
 
-  /**
-   * Creates the record, with the current time as the last contact.
-   */
+  /** Creates the record, with the current time as the last contact. */
   protected Follower(NodeId node, Now now) {
     this.node = node;
     this.contactNanos = now.monotonicNanos();
@@ -37,9 +35,7 @@ public abstract class Follower {
     return true;
   }
 
-  /**
-   * Returns the follower's id.
-   */
+  /** Returns the follower's id. */
   public final NodeId node() {
     return node;
   }
@@ -49,9 +45,7 @@ public abstract class Follower {
     return round;
   }
 
-  /**
-   * Returns the time of the last contact in this epoch.
-   */
+  /** Returns the time of the last contact in this epoch. */
   public final long contactNanos() {
     return contactNanos;
   }

@@ -16,18 +16,15 @@ import org.jspecify.annotations.Nullable;
  * Handles reads on a follower. A bounded-staleness read is served locally if the known commit slot
  * is recent enough, and rejected otherwise. For other reads, the follower asks the leader which
  * slot it must apply first (Raft's ReadIndex).
+ *
  * <p>At most one request is in flight. It covers the reads that arrived before it was sent, and
  * later reads wait for the next one. A request is retried with a new id until it is answered or its
  * reads time out.
  */
 public final class ForwardedReads {
-  /**
-   * Sends the protocol's read index request.
-   */
+  /** Sends the protocol's read index request. */
   public interface Question {
-    /**
-     * Sends a request to the leader.
-     */
+    /** Sends a request to the leader. */
     void ask(NodeId leader, long requestId, Effects out);
   }
 
@@ -43,11 +40,12 @@ public final class ForwardedReads {
 
   /**
    * Creates an empty queue.
+   *
    * @param question sends requests to the leader
    * @param patienceNanos the timeout of a read
    * @param repeatNanos the retry interval
    * @param firstRequestId a random id, so that replies to requests from before a restart do not
-   * match
+   *     match
    */
   public ForwardedReads(
       Question question, long patienceNanos, long repeatNanos, long firstRequestId) {
@@ -59,6 +57,7 @@ public final class ForwardedReads {
 
   /**
    * Answers or rejects a read, or queues it for the next request to the leader.
+   *
    * @param commit the last slot that this replica knows to be committed
    * @param staleNanos an upper bound for the age of {@code commit}
    */
@@ -107,6 +106,7 @@ public final class ForwardedReads {
 
   /**
    * Answers the reads covered by the request in flight.
+   *
    * @return false if the reply belongs to a request that has since been retried or abandoned
    */
   public boolean onReply(NodeId from, long answered, long slot, Now now, Effects out) {
@@ -123,9 +123,7 @@ public final class ForwardedReads {
     return true;
   }
 
-  /**
-   * Rejects reads that have timed out, and retries the request if that is due.
-   */
+  /** Rejects reads that have timed out, and retries the request if that is due. */
   public void tick(@Nullable NodeId leader, Now now, Effects out) {
     refuseLate(asked, now, out);
     refuseLate(queued, now, out);
@@ -154,9 +152,7 @@ public final class ForwardedReads {
     reads.subList(0, kept).clear();
   }
 
-  /**
-   * Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no read is waiting.
-   */
+  /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no read is waiting. */
   public long deadlineNanos() {
     if (asked.isEmpty() && queued.isEmpty()) {
       return Long.MAX_VALUE;
@@ -171,9 +167,7 @@ public final class ForwardedReads {
     return first;
   }
 
-  /**
-   * Rejects all waiting reads because this replica is becoming the leader.
-   */
+  /** Rejects all waiting reads because this replica is becoming the leader. */
   public void refuseAll(Effects out) {
     Refusal why = Refusal.of(RefusalCode.NOT_READY, "this replica was just elected; ask again");
     for (List<Waiting> reads : List.of(asked, queued)) {

@@ -10,19 +10,16 @@ import java.util.stream.Collectors;
 /**
  * Tracks which members have a full disk, including the leader. Each leadership has its own
  * instance.
+ *
  * <p>While a quorum has free space, a follower with a full disk gets no new entries. This saves its
  * reserve for votes and for when the quorum needs it. A leader with a full disk transfers
  * leadership. If no quorum has space, new commands are rejected.
  */
 final class FullDisks {
 
-  /**
-   * The protocol's definition of a commit quorum.
-   */
+  /** The protocol's definition of a commit quorum. */
   interface Quorum {
-    /**
-     * Returns true if the matching members form a commit quorum.
-     */
+    /** Returns true if the matching members form a commit quorum. */
     boolean holds(Predicate<NodeId> members);
   }
 
@@ -37,6 +34,7 @@ final class FullDisks {
 
   /**
    * Records whether a member's disk is full. The member may be the leader.
+   *
    * @return true if the state changed, in which case the caller must call {@link #count}
    */
   boolean hear(NodeId member, boolean isFull) {
@@ -45,6 +43,7 @@ final class FullDisks {
 
   /**
    * Recomputes whether the live members with free space form a quorum.
+   *
    * @param alive tests whether a follower has responded recently
    */
   void count(Predicate<NodeId> alive, Quorum quorum) {
@@ -69,30 +68,22 @@ final class FullDisks {
                 + ": free some space there";
   }
 
-  /**
-   * Returns true if the member's disk is full.
-   */
+  /** Returns true if the member's disk is full. */
   boolean has(NodeId member) {
     return full.contains(member);
   }
 
-  /**
-   * Returns true if the member's disk is full and the others can commit without it.
-   */
+  /** Returns true if the member's disk is full and the others can commit without it. */
   boolean spares(NodeId member) {
     return enough && full.contains(member);
   }
 
-  /**
-   * Returns true if the leader's disk is full and the others can commit without it.
-   */
+  /** Returns true if the leader's disk is full and the others can commit without it. */
   boolean yields() {
     return enough && full.contains(self);
   }
 
-  /**
-   * Returns a message that lists the full disks that block commits, or an empty string.
-   */
+  /** Returns a message that lists the full disks that block commits, or an empty string. */
   String withoutRoom() {
     return withoutRoom;
   }

@@ -22,25 +22,19 @@ public final class InFlight {
    */
   private static final long CROWD_BYTES = 64 << 10;
 
-  /**
-   * Creates an empty window. The byte limit may be exceeded by one message.
-   */
+  /** Creates an empty window. The byte limit may be exceeded by one message. */
   public InFlight(int messagesMax, long bytesMax) {
     this.lastSlots = new long[messagesMax];
     this.sizes = new long[messagesMax];
     this.bytesMax = bytesMax;
   }
 
-  /**
-   * Returns true if the next message must wait. An empty window accepts a message of any size.
-   */
+  /** Returns true if the next message must wait. An empty window accepts a message of any size. */
   public boolean full() {
     return count == lastSlots.length || (count > 0 && bytes >= bytesMax);
   }
 
-  /**
-   * Records a sent message.
-   */
+  /** Records a sent message. */
   public void add(long lastSlot, long sizeBytes) {
     Check.that(count < lastSlots.length, "%s messages are in flight already", count);
     int at = (first + count) % lastSlots.length;
@@ -50,9 +44,7 @@ public final class InFlight {
     bytes += sizeBytes;
   }
 
-  /**
-   * Removes the messages that end at or before {@code slot}.
-   */
+  /** Removes the messages that end at or before {@code slot}. */
   public void acknowledge(long slot) {
     while (count > 0 && lastSlots[first] <= slot) {
       bytes -= sizes[first];
@@ -61,32 +53,24 @@ public final class InFlight {
     }
   }
 
-  /**
-   * Empties the window.
-   */
+  /** Empties the window. */
   public void clear() {
     first = 0;
     count = 0;
     bytes = 0;
   }
 
-  /**
-   * Returns the number of messages in flight.
-   */
+  /** Returns the number of messages in flight. */
   public int count() {
     return count;
   }
 
-  /**
-   * Returns true if the backlog is so large that heartbeats must overtake it to arrive in time.
-   */
+  /** Returns true if the backlog is so large that heartbeats must overtake it to arrive in time. */
   public boolean isCrowd() {
     return isCrowd(bytes);
   }
 
-  /**
-   * Returns true if heartbeats must overtake a backlog of the given size.
-   */
+  /** Returns true if heartbeats must overtake a backlog of the given size. */
   public boolean isCrowd(long ofBytes) {
     return ofBytes > Math.min(CROWD_BYTES, bytesMax / 4);
   }

@@ -23,9 +23,7 @@ final class LeadershipTransfer {
    */
   static final long UNASKED = -1;
 
-  /**
-   * The request id of a transfer by a leader that is being removed. It is retried if it fails.
-   */
+  /** The request id of a transfer by a leader that is being removed. It is retried if it fails. */
   static final long LEAVING = -2;
 
   private final String rule;
@@ -37,6 +35,7 @@ final class LeadershipTransfer {
 
   /**
    * Creates an instance with no transfer in progress.
+   *
    * @param rule the protocol's name for leadership transfer in traces
    * @param patienceNanos the timeout of a transfer
    */
@@ -45,16 +44,12 @@ final class LeadershipTransfer {
     this.patienceNanos = patienceNanos;
   }
 
-  /**
-   * Returns true during a transfer, when nothing may be proposed.
-   */
+  /** Returns true during a transfer, when nothing may be proposed. */
   boolean isRunning() {
     return target != null;
   }
 
-  /**
-   * Returns the refusal for proposals during a transfer, or null if none is in progress.
-   */
+  /** Returns the refusal for proposals during a transfer, or null if none is in progress. */
   @Nullable Refusal refusal() {
     NodeId next = target;
     return next == null
@@ -64,6 +59,7 @@ final class LeadershipTransfer {
 
   /**
    * Checks an operator's transfer request.
+   *
    * @param wanted the target, or null for the best successor
    * @return true if the transfer should start; otherwise the request has been answered
    */
@@ -82,6 +78,7 @@ final class LeadershipTransfer {
 
   /**
    * Rejects a request because there is no eligible target.
+   *
    * @param wanted the requested target, or null if none was specified
    */
   static void refuse(long request, @Nullable NodeId wanted, Effects out) {
@@ -96,6 +93,7 @@ final class LeadershipTransfer {
 
   /**
    * Starts a transfer.
+   *
    * @param request the operator's request id, {@link #UNASKED} or {@link #LEAVING}
    */
   void begin(NodeId to, long request, Now now, Effects out) {
@@ -107,30 +105,25 @@ final class LeadershipTransfer {
     out.trace(new Trace.Noted(rule, "handing leadership over to " + to));
   }
 
-  /**
-   * Returns the target if it has not yet been told to take over, otherwise null.
-   */
+  /** Returns the target if it has not yet been told to take over, otherwise null. */
   @Nullable NodeId awaited() {
     return told ? null : target;
   }
 
-  /**
-   * Records that the target has caught up and is being told to take over.
-   */
+  /** Records that the target has caught up and is being told to take over. */
   void tell() {
     Check.that(target != null && !told, "the target of a handover is told once");
     told = true;
   }
 
-  /**
-   * Returns the target if it has been told to take over, otherwise null.
-   */
+  /** Returns the target if it has been told to take over, otherwise null. */
   @Nullable NodeId successor() {
     return told ? target : null;
   }
 
   /**
    * Abandons the transfer if it has timed out.
+   *
    * @return true if it was abandoned and had been started because of the leader's disk
    */
   boolean endIfLate(Now now, Effects out) {
@@ -149,9 +142,7 @@ final class LeadershipTransfer {
     return requestId == UNASKED;
   }
 
-  /**
-   * Ends the transfer and answers any waiting operator when the leader steps down.
-   */
+  /** Ends the transfer and answers any waiting operator when the leader steps down. */
   void end(Effects out) {
     if (target != null && requestId >= 0) {
       out.adminDone(

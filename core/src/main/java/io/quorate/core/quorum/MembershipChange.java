@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Drives membership changes on the leader: validates requests and decides when to append the next
  * configuration. The protocol defines the quorum that commits it.
+ *
  * <p>Rule: Finish one change before the next. The log therefore has at most one uncommitted
  * configuration.
  */
@@ -24,29 +25,19 @@ final class MembershipChange {
 
   /** The leader's view of its log and its followers. */
   interface LeaderContext {
-    /**
-     * Returns the configurations in the leader's log.
-     */
+    /** Returns the configurations in the leader's log. */
     ConfigurationHistory configurations();
 
-    /**
-     * Returns the last slot known to be committed.
-     */
+    /** Returns the last slot known to be committed. */
     long commit();
 
-    /**
-     * Returns the last slot of the log.
-     */
+    /** Returns the last slot of the log. */
     long lastSlot();
 
-    /**
-     * Returns the last slot that is durable on a replica, or 0 if the replica is unknown.
-     */
+    /** Returns the last slot that is durable on a replica, or 0 if the replica is unknown. */
     long match(NodeId node);
 
-    /**
-     * Returns true if the replica is the leader or has responded recently.
-     */
+    /** Returns true if the replica is the leader or has responded recently. */
     boolean isAlive(NodeId node, Now now);
   }
 
@@ -56,6 +47,7 @@ final class MembershipChange {
 
   /**
    * Creates an instance for one leadership.
+   *
    * @param lagMax how many slots a healthy follower may lag under load
    */
   MembershipChange(LeaderContext leader, long lagMax) {
@@ -65,6 +57,7 @@ final class MembershipChange {
 
   /**
    * Returns the reason for rejecting a change, or null if it can start.
+   *
    * @param ready whether the leader's own state allows a change
    */
   @Nullable Refusal refusal(ChangeRequest wanted, boolean ready, Now now) {
@@ -88,9 +81,7 @@ final class MembershipChange {
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 
-  /**
-   * Returns the first configuration of a change. The operator is answered once it is committed.
-   */
+  /** Returns the first configuration of a change. The operator is answered once it is committed. */
   Configuration begin(long requestId, ChangeRequest wanted) {
     asked = requestId;
     return ChangeRules.begun(leader.configurations().current(), wanted.change());
@@ -100,9 +91,7 @@ final class MembershipChange {
     return leader.configurations().slot() <= leader.commit();
   }
 
-  /**
-   * Returns the configuration that enters or leaves joint consensus, or null if no step is due.
-   */
+  /** Returns the configuration that enters or leaves joint consensus, or null if no step is due. */
   @Nullable Configuration next(Now now) {
     if (!isCommitted()) {
       return null;
@@ -124,9 +113,7 @@ final class MembershipChange {
         && leader.lastSlot() - match <= lagMax;
   }
 
-  /**
-   * Answers the operator if the change is committed.
-   */
+  /** Answers the operator if the change is committed. */
   void answer(Effects out) {
     if (asked != NOBODY && isCommitted()) {
       out.adminDone(asked, null);

@@ -9,18 +9,15 @@ import java.time.Duration;
  * Reduces the heartbeat rate of an idle group, so that one process can host a thousand mostly idle
  * groups. After a period without activity, each heartbeat announces a pause before the next one.
  * Timeouts do not run during a pause, and any activity ends it.
+ *
  * <p>A pause delays the detection of a leader whose machine has failed. A crashed process is still
  * detected through its closed connections. Each leadership has its own instance.
  */
 public final class Quiescence {
-  /**
-   * The default, which disables pauses.
-   */
+  /** The default, which disables pauses. */
   public static final Duration NONE = Duration.ZERO;
 
-  /**
-   * The longest pause that consensus time and client timeouts tolerate.
-   */
+  /** The longest pause that consensus time and client timeouts tolerate. */
   public static final Duration LONGEST = Duration.ofSeconds(5);
 
   private static final int QUIET_INTERVALS = 20;
@@ -33,6 +30,7 @@ public final class Quiescence {
 
   /**
    * Creates an instance for a new leadership, which counts as activity.
+   *
    * @param pauseNanos the pause to announce, or 0 to disable pauses
    * @param intervalNanos the heartbeat interval of an active group
    */
@@ -44,9 +42,7 @@ public final class Quiescence {
     this.pausedUntilNanos = now.monotonicNanos();
   }
 
-  /**
-   * Records activity and ends the current pause.
-   */
+  /** Records activity and ends the current pause. */
   public void end(Now now) {
     newsNanos = now.monotonicNanos();
     pausedUntilNanos = Math.min(pausedUntilNanos, now.monotonicNanos());
@@ -54,6 +50,7 @@ public final class Quiescence {
 
   /**
    * Starts a pause if the group has been idle long enough. Call this when sending heartbeats.
+   *
    * @param settled whether all live followers have the whole log and know that it is committed
    * @return the pause to announce, or 0 for none
    */
@@ -79,8 +76,9 @@ public final class Quiescence {
 
   /**
    * Returns the time from which a follower's silence counts towards its timeout.
+   *
    * @param contactNanos the last contact; the pause is excluded only if the follower has responded
-   * since it was announced
+   *     since it was announced
    */
   public long silentSinceNanos(long contactNanos) {
     return contactNanos < pausedSinceNanos

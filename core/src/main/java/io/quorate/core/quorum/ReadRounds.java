@@ -16,17 +16,14 @@ import org.jspecify.annotations.Nullable;
  * round that a majority echoes proves that this replica was still the leader when the round
  * started. All reads that had arrived by then are served at the commit slot of that time. Only one
  * round carries reads at a time. Rule: Serve a read by a later round.
+ *
  * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round started.
  */
 final class ReadRounds {
-  /**
-   * The number of rounds whose send time is kept. The age of older rounds is unknown.
-   */
+  /** The number of rounds whose send time is kept. The age of older rounds is unknown. */
   private static final int REMEMBERED = 128;
 
-  /**
-   * Sends the protocol's reply to a forwarded read.
-   */
+  /** Sends the protocol's reply to a forwarded read. */
   interface Answers {
     /**
      * Tells {@code asker} that its read may be served from any state that has applied {@code slot}.
@@ -34,9 +31,7 @@ final class ReadRounds {
     void answer(NodeId asker, long requestId, long slot, Effects out);
   }
 
-  /**
-   * A forwarded read, or a local one if {@code asker} is null.
-   */
+  /** A forwarded read, or a local one if {@code asker} is null. */
   private record Waiting(@Nullable NodeId asker, long id) {}
 
   private final long[] sentNanos = new long[REMEMBERED];
@@ -52,24 +47,21 @@ final class ReadRounds {
 
   /**
    * Creates an instance with no rounds.
+   *
    * @param leaseNanos how long no other replica can lead after the start of a confirmed round, or 0
-   * to disable leases
+   *     to disable leases
    */
   ReadRounds(Answers answers, long leaseNanos) {
     this.answers = answers;
     this.leaseNanos = leaseNanos;
   }
 
-  /**
-   * Returns the number of the last round that was started.
-   */
+  /** Returns the number of the last round that was started. */
   long round() {
     return round;
   }
 
-  /**
-   * Answers or queues a local read. The caller must then check whether a round is needed.
-   */
+  /** Answers or queues a local read. The caller must then check whether a round is needed. */
   void onRead(long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
     if (servable && servesAtOnce(consistency, nowNanos)) {
       answerNow(readId, consistency, commit, nowNanos, out);
@@ -96,23 +88,17 @@ final class ReadRounds {
     leaseNanos = 0;
   }
 
-  /**
-   * Queues a read that a follower has forwarded.
-   */
+  /** Queues a read that a follower has forwarded. */
   void addAsked(NodeId asker, long requestId) {
     queued.add(new Waiting(asker, requestId));
   }
 
-  /**
-   * Returns true if reads are enabled, some are queued, and none are in flight.
-   */
+  /** Returns true if reads are enabled, some are queued, and none are in flight. */
   boolean wantsRound() {
     return servable && flying.isEmpty() && !queued.isEmpty();
   }
 
-  /**
-   * Returns true if {@link #becomeServable} has been called.
-   */
+  /** Returns true if {@link #becomeServable} has been called. */
   boolean isServable() {
     return servable;
   }

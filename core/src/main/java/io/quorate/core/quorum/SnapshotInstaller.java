@@ -11,9 +11,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import java.util.function.BiConsumer;
 
-/**
- * Receives a snapshot from the leader and restarts the log after it (Raft paper §7).
- */
+/** Receives a snapshot from the leader and restarts the log after it (Raft paper §7). */
 public final class SnapshotInstaller {
   /** A log that a snapshot alone can replace. VSR's cannot: it also needs the log of the view. */
   public interface Log extends ReplicaLog {

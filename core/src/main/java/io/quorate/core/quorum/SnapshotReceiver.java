@@ -12,12 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assembles a snapshot from chunks. If the same snapshot is sent again after message loss, a sender
  * restart or a leader change, the transfer resumes at the current offset.
+ *
  * <p>Invariant: at most one chunk is being written.
  */
 public final class SnapshotReceiver {
-  /**
-   * Sends the protocol's acknowledgement of a chunk.
-   */
+  /** Sends the protocol's acknowledgement of a chunk. */
   public interface Acks {
     /**
      * Acknowledges all bytes before {@code nextOffset} and requests the chunk that starts there.
@@ -33,6 +32,7 @@ public final class SnapshotReceiver {
 
   /**
    * Creates an idle receiver.
+   *
    * @param rule the protocol's name for snapshots in traces
    */
   public SnapshotReceiver(String rule, Acks acks) {
@@ -51,9 +51,7 @@ public final class SnapshotReceiver {
     }
   }
 
-  /**
-   * Returns the offset to request, or -1 if the acknowledgement must wait for a write.
-   */
+  /** Returns the offset to request, or -1 if the acknowledgement must wait for a write. */
   private long take(SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
     SnapshotRef current = receiving;
     if (writing) {
@@ -76,6 +74,7 @@ public final class SnapshotReceiver {
 
   /**
    * Requests the next chunk after a write has completed.
+   *
    * @param sender the replica that currently sends snapshots, or null if there is none
    * @return the snapshot if it is now complete, otherwise null
    */

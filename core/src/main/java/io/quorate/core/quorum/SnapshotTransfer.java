@@ -10,6 +10,7 @@ import io.quorate.core.protocol.Now;
 /**
  * Sends a snapshot to one replica, one chunk at a time. The next chunk is read when the previous
  * one is acknowledged, and an unacknowledged chunk is resent after a timeout.
+ *
  * <p>Invariant: at most one chunk is being read or unacknowledged.
  */
 public final class SnapshotTransfer {
@@ -20,9 +21,7 @@ public final class SnapshotTransfer {
   private boolean reading;
   private long sinceNanos;
 
-  /**
-   * Starts the transfer by reading the first chunk.
-   */
+  /** Starts the transfer by reading the first chunk. */
   public SnapshotTransfer(NodeId to, SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
     this.to = to;
     this.snapshot = snapshot;
@@ -30,9 +29,7 @@ public final class SnapshotTransfer {
     read(now, out);
   }
 
-  /**
-   * Returns the snapshot being sent.
-   */
+  /** Returns the snapshot being sent. */
   public SnapshotRef snapshot() {
     return snapshot;
   }
@@ -43,27 +40,17 @@ public final class SnapshotTransfer {
     out.readSnapshot(to, snapshot, offset, chunkBytes);
   }
 
-  /**
-   * The outcome of reading a chunk.
-   */
+  /** The outcome of reading a chunk. */
   public enum Read {
-    /**
-     * The chunk is unexpected or outdated, and must be ignored.
-     */
+    /** The chunk is unexpected or outdated, and must be ignored. */
     NOT_AWAITED,
-    /**
-     * The snapshot no longer exists.
-     */
+    /** The snapshot no longer exists. */
     GONE,
-    /**
-     * The chunk is the next one to send.
-     */
+    /** The chunk is the next one to send. */
     NEXT
   }
 
-  /**
-   * Classifies a chunk that was read from disk.
-   */
+  /** Classifies a chunk that was read from disk. */
   public Read onRead(long readOffset, byte[] bytes, Now now) {
     if (!reading || readOffset != offset) {
       return Read.NOT_AWAITED;
@@ -76,6 +63,7 @@ public final class SnapshotTransfer {
   /**
    * Continues at the offset that the receiver requests. A duplicate acknowledgement is ignored to
    * avoid sending a chunk twice; {@link #tick} handles lost chunks.
+   *
    * @return false if the acknowledgement was ignored
    */
   public boolean onAck(String snapshotId, long nextOffset, Now now, Effects out) {

@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes what operators want to read to the log: role changes and halts, the rest at debug. */
+/**
+ * Logs role changes at info level, halts at error level, and everything else at debug or trace
+ * level.
+ */
 public final class LoggingObserver implements Observer {
   private static final Logger LOG = LoggerFactory.getLogger("io.quorate.replica");
 
   private final String who;
 
-  /** What the last line said; touched by the replica's loop only. */
+  /** The last role change that was logged. Confined to the replica loop. */
   private @Nullable RoleChange said;
 
-  /** Names the replica in each line. */
+  /** Creates an observer that includes the replica's name in each line. */
   public LoggingObserver(GroupId group, NodeId self) {
     who = group + "/" + self;
   }
@@ -35,7 +38,7 @@ public final class LoggingObserver implements Observer {
         && before.epoch() == change.epoch()
         && Objects.equals(before.leader(), change.leader())) {
       LOG.debug("{} is still {}: {}", who, change.role(), change.reason());
-      return; // a candidate without a majority would fill the log
+      return; // A candidate without a quorum would otherwise flood the log.
     }
     said = change;
     Object leader = change.leader() == null ? "unknown" : change.leader();

@@ -8,27 +8,30 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 
 /**
- * Is told what a replica does, as it does it; for logs, and for the simulator's invariants. Called
- * on the replica's own threads: must not block.
+ * Observes a replica, for logging and for the simulator's invariant checks. Methods run on the
+ * replica's threads and must not block.
  */
 public interface Observer {
 
-  /** The role, epoch or leader changed. */
+  /** Called when the role, epoch or leader changes. */
   default void onRole(RoleChange change) {}
 
-  /** Everything up to {@code slot} is known here to be committed. */
+  /** Called when this replica learns that all entries up to {@code slot} are committed. */
   default void onCommit(long slot) {}
 
-  /** The entry was applied. The outbox may be read only during this call. */
+  /** Called after an entry is applied. The outbox may be read only during this call. */
   default void onApplied(Entry entry, Outbox outbox) {}
 
-  /** The protocol tells something. */
+  /** Called for each diagnostic message from the protocol. */
   default void onTrace(Trace trace) {}
 
-  /** The replica stopped for good. */
+  /** Called when the replica halts. */
   default void onHalt(String reason) {}
 
-  /** The replica must take no part in its group any more; its process stays, to say why. */
+  /**
+   * Called when the replica is excluded from its group. Its process keeps running to report the
+   * reason.
+   */
   default void onStandAside(String reason) {
     onHalt(reason);
   }

@@ -5,26 +5,27 @@ package io.quorate.core.runtime;
 import java.time.Duration;
 
 /**
- * Bounds of one replica's queues and the pace of its snapshots; may differ between replicas.
+ * The queue limits and snapshot settings of one replica. They may differ between replicas.
  *
- * @param commandBytesMax largest command; larger ones are refused before they are logged
- * @param inFlightBytesMax commands between admission and answer; beyond it callers are told {@code
+ * @param commandBytesMax the maximum command size; larger commands are rejected before they are
+ *     logged
+ * @param inFlightBytesMax the maximum size of all admitted but unanswered commands; further
+ *     commands fail with {@code Overloaded}
+ * @param batchBytesMax the maximum batch size, which only a single large command may exceed
+ * @param batchCommandsMax the maximum number of commands per batch
+ * @param readsWaitingMax the maximum number of waiting reads; further reads fail with {@code
  *     Overloaded}
- * @param batchBytesMax largest slab, but for a single larger command
- * @param batchCommandsMax most commands in a slab
- * @param readsWaitingMax reads between arrival and answer; beyond it {@code Overloaded}
- * @param readTimeout how long a read may wait for a proof of leadership or for the log to be
+ * @param readTimeout how long a read may wait for leadership to be confirmed and the log to be
  *     applied
- * @param inboxMessagesMax messages of other replicas that wait for a turn; beyond it they are
- *     dropped, as a network would
- * @param applyBacklogBytesMax committed but unapplied entries held in memory; beyond it nothing new
- *     is proposed
- * @param snapshotEveryLogBytes a snapshot is taken after this much applied log
- * @param snapshotsKept complete snapshots that stay on disk
- * @param tailBytesMax end of the log that is read into memory at start
- * @param sessionsMax sessions that may be open before a leader opens no more
- * @param sessionExpireAfter silence that a session survives whose client leaves that to the group
- * @param scrubEvery time between two readings of the whole log in search of damage; zero: never
+ * @param inboxMessagesMax the maximum number of queued peer messages; further messages are dropped
+ * @param applyBacklogBytesMax the size of committed but unapplied entries in memory above which
+ *     proposals pause
+ * @param snapshotEveryLogBytes the amount of applied log that triggers a snapshot
+ * @param snapshotsKept the number of complete snapshots to keep on disk
+ * @param tailBytesMax how much of the end of the log to load into memory at startup
+ * @param sessionsMax the number of open sessions at which a leader rejects new ones
+ * @param sessionExpireAfter the inactivity timeout of sessions whose client does not specify one
+ * @param scrubEvery the interval between scans of the whole log for damage; zero disables them
  */
 public record RuntimeLimits(
     int commandBytesMax,
@@ -45,7 +46,8 @@ public record RuntimeLimits(
   private static final Duration AN_HOUR = Duration.ofHours(1);
 
   /**
-   * 1 MiB commands, 64 MiB in flight, 1 MiB slabs, a snapshot every 256 MiB, two kept, no scrub.
+   * The defaults: 1 MiB commands and batches, 64 MiB in flight, a snapshot every 256 MiB, two
+   * snapshots kept, and no scrubbing.
    */
   public static final RuntimeLimits DEFAULT =
       new RuntimeLimits(
@@ -64,7 +66,7 @@ public record RuntimeLimits(
           AN_HOUR,
           Duration.ZERO);
 
-  /** The same, with sessions that survive an hour of silence, and a log that is not scrubbed. */
+  /** Creates limits with a one-hour session timeout and no scrubbing. */
   public RuntimeLimits(
       int commandBytesMax,
       long inFlightBytesMax,
@@ -95,7 +97,7 @@ public record RuntimeLimits(
         Duration.ZERO);
   }
 
-  /** The same, with the whole log read so often in search of damage; zero: never. */
+  /** Returns a copy with the given scrub interval. Zero disables scrubbing. */
   public RuntimeLimits withScrubEvery(Duration every) {
     return new RuntimeLimits(
         commandBytesMax,
@@ -114,7 +116,7 @@ public record RuntimeLimits(
         every);
   }
 
-  /** Refuses bounds that no load could ever respect. */
+  /** Validates the limits. */
   public RuntimeLimits {
     positive(commandBytesMax, "commandBytesMax");
     positive(inFlightBytesMax, "inFlightBytesMax");

@@ -17,30 +17,32 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each actor a thread of its own, parked while nothing waits. Other threads may lend
- * themselves for a turn ({@link ActorHost.Handle#wakeHere}): on a machine with few processors,
- * waking a thread costs more than most turns.
+ * Runs each actor on a dedicated thread that parks while idle. Other threads may run a turn inline
+ * ({@link ActorHost.Handle#wakeHere}), because with few processors waking a thread costs more than
+ * most turns.
  *
- * <p>A thread that has had nothing to do for a while ends, and another one is started when there is
- * work again: a process may hold a thousand replicas of which most are idle, and most actors of a
- * busy one are.
+ * <p>A thread exits after an idle period, and a new one starts when there is work again. A process
+ * may host a thousand mostly idle replicas, and even a busy replica has mostly idle actors.
  */
 public final class ThreadHost implements ActorHost {
-  /** A thread that lent itself for a turn must get back to its own work. */
+  /** Limits inline turns, so that the calling thread can return to its own work. */
   private static final int LENT_TURNS_MAX = 2;
 
-  /** A thread is started in a tenth of a millisecond, which nobody notices so rarely. */
+  /**
+   * The idle time before a thread exits. Restarting one takes about 0.1 ms, which is negligible at
+   * this rate.
+   */
   private static final Duration LINGER = Duration.ofSeconds(10);
 
   private final Clock clock;
   private final long lingerNanos;
 
-  /** Reads time from {@code clock}, once for each turn. */
+  /** Creates a host that reads {@code clock} once per turn. */
   public ThreadHost(Clock clock) {
     this(clock, LINGER);
   }
 
-  /** With threads that end after so long without work. */
+  /** Creates a host whose threads exit after being idle for {@code linger}. */
   ThreadHost(Clock clock, Duration linger) {
     this.clock = clock;
     this.lingerNanos = linger.toNanos();
@@ -53,7 +55,7 @@ public final class ThreadHost implements ActorHost {
     return turner;
   }
 
-  /** Brings back the threads of actors that want a turn in the far future: one thread for all. */
+  /** A shared timer thread that restarts actor threads for distant deadlines. */
   private static final class Alarms {
     private static final ScheduledThreadPoolExecutor INSTANCE =
         new ScheduledThreadPoolExecutor(
@@ -74,13 +76,14 @@ public final class ThreadHost implements ActorHost {
   }
 
   /**
-   * Turns one actor. Whoever sets {@link #OWNED} gives the turns and clears it afterwards; whoever
-   * finds it set leaves {@link #WOKEN} behind, and the owner goes around once more.
+   * Runs one actor. The thread that sets {@link #OWNED} runs the turns and clears the flag
+   * afterwards. A thread that finds it set adds {@link #WOKEN}, which makes the owner run another
+   * turn.
    *
-   * <p>The actor's own thread says that it ends ({@link #retired}) before it looks for the last
-   * time whether it is wanted; whoever wants it says so before looking whether it ended. So one of
-   * the two sees the other, and who takes the word back, by an exchange, keeps the thread or starts
-   * the next one.
+   * <p>Before exiting, the dedicated thread sets {@link #retired} and then checks for work once
+   * more. A waker publishes its request and then reads that flag, so at least one of them sees the
+   * other's write. Both try to clear the flag with a compare-and-set. If the dedicated thread wins,
+   * it keeps running; if the waker wins, it starts a new thread.
    */
   private static final class Turner implements Runnable, Handle {
     private static final int OWNED = 1;
@@ -104,35 +107,40 @@ public final class ThreadHost implements ActorHost {
     private final Actor actor;
     private final FailureHandler onFailure;
 
-    /** Zero once there will be no more turns. */
+    /** Reaches zero when the actor has stopped. */
     private final CountDownLatch over = new CountDownLatch(1);
 
-    @SuppressWarnings("UnusedVariable") // by STATE
-    private volatile int state = OWNED; // by the actor's own thread, which begins
+    @SuppressWarnings("UnusedVariable") // Accessed through STATE.
+    private volatile int state = OWNED; // The dedicated thread is the first owner.
 
-    /** When the actor wants its next turn; written by the owner before it lets go. */
+    /** The deadline of the next turn. The owner writes it before releasing ownership. */
     private volatile long dueNanos;
 
-    /** Until when the actor's own thread sleeps, whatever is written above afterwards. */
+    /** When the dedicated thread will wake up, regardless of later changes to {@code dueNanos}. */
     private volatile long asleepUntilNanos = Long.MIN_VALUE;
 
-    /** Ownership was left to the actor's own thread. */
+    /** Whether ownership has been handed to the dedicated thread. */
     private volatile boolean handed = true;
 
     private volatile boolean closed;
 
-    /** The actor has no thread of its own at the moment. */
+    /** Whether the dedicated thread has exited or is about to. */
     private volatile boolean retired;
 
-    /** When the last turn began; written by the owner, read by the own thread as a hint. */
+    /**
+     * The start time of the last turn. The owner writes it, and the dedicated thread reads it as a
+     * hint.
+     */
     private long lastTurnNanos;
 
-    /** Who gives a turn right now; only of use to that thread itself. */
+    /** The thread that is running a turn. Only that thread can rely on the value. */
     private @Nullable Thread turning;
 
     private volatile Thread thread = Thread.currentThread();
 
-    /** Brings back the own thread; used by one own thread after the other. */
+    /**
+     * The timer that restarts the dedicated thread. Only successive dedicated threads access it.
+     */
     private @Nullable Future<?> alarm;
 
     Turner(String name, Clock clock, long lingerNanos, Actor actor, FailureHandler onFailure) {
@@ -143,7 +151,7 @@ public final class ThreadHost implements ActorHost {
       this.onFailure = onFailure;
     }
 
-    /** Starts a thread of the actor's own; there must be none. */
+    /** Starts the dedicated thread. There must not already be one. */
     void begin() {
       Thread own = new Thread(this, name);
       own.setDaemon(true);
@@ -160,7 +168,7 @@ public final class ThreadHost implements ActorHost {
           if (closed || !turns(Integer.MAX_VALUE)) {
             setAlarm(Long.MAX_VALUE);
             over.countDown();
-            return; // the ownership goes with the thread: there are no more turns
+            return; // Ownership is never released, so no further turn can run.
           }
         }
         if (!sleep(own ? dueNanos : Long.MAX_VALUE)) {
@@ -170,19 +178,19 @@ public final class ThreadHost implements ActorHost {
     }
 
     /**
-     * Gives turns until none is due, or as many as allowed; then lets go.
+     * Runs turns until none is due or the limit is reached, then gives up ownership.
      *
-     * @return false if there are no more turns at all, and the ownership was kept
+     * @return false if the actor has stopped, in which case ownership is not released
      */
     private boolean turns(int most) {
       try {
         for (int given = 0; ; given++) {
           if (closed || given == most) {
-            handed = true; // the actor's own thread goes on, or ends
+            handed = true; // The dedicated thread continues or exits.
             rouse();
             return !closed;
           }
-          // Before the turn looks at its queues: what is offered later finds us at it and wakes.
+          // Clear WOKEN before reading the queues, so that later input sets it again.
           STATE.setVolatile(this, OWNED);
           turning = Thread.currentThread();
           actor.gather();
@@ -198,11 +206,11 @@ public final class ThreadHost implements ActorHost {
             return true;
           }
         }
-      } catch (Throwable failure) { // a turn's top: whatever it was, the replica must halt
+      } catch (Throwable failure) { // Any failure of a turn must halt the replica.
         closed = true;
         try {
           onFailure.onFailure(failure);
-        } finally { // or whoever closes the actor would wait for ever
+        } finally { // Otherwise close() would wait forever.
           handed = true;
           rouse();
         }
@@ -210,12 +218,12 @@ public final class ThreadHost implements ActorHost {
       }
     }
 
-    /** The actor's own thread is wanted: it wakes up, or there is a new one. */
+    /** Wakes the dedicated thread, or starts a new one if it has exited. */
     private void rouse() {
       if (retired && RETIRED.compareAndSet(this, true, false)) {
         try {
           begin();
-        } catch (OutOfMemoryError failure) { // the system gives no more threads
+        } catch (OutOfMemoryError failure) { // The system cannot create more threads.
           closed = true;
           over.countDown();
           onFailure.onFailure(failure);
@@ -226,9 +234,9 @@ public final class ThreadHost implements ActorHost {
     }
 
     /**
-     * Sleeps until then, unless there is a reason not to; may return early.
+     * Parks until the deadline unless there is work. May return early.
      *
-     * @return false if the own thread is to end
+     * @return false if the dedicated thread should exit
      */
     private boolean sleep(long untilNanos) {
       asleepUntilNanos = untilNanos;
@@ -242,27 +250,35 @@ public final class ThreadHost implements ActorHost {
           }
         }
         if (!isWanted(untilNanos) && isLongIdle(untilNanos) && retires(untilNanos)) {
-          return false; // and sleeps until then, for whoever asks
+          return false; // asleepUntilNanos stays set, because other threads still read it.
         }
       }
       asleepUntilNanos = Long.MIN_VALUE;
       return true;
     }
 
-    /** Whether somebody handed the ownership over, or let go before it could see that we sleep. */
+    /**
+     * Returns true if the actor was closed, ownership was handed over, or an owner set an earlier
+     * deadline before it could see that this thread is parking.
+     */
     private boolean isWanted(long untilNanos) {
       boolean missed = (int) STATE.getVolatile(this) == 0 && dueNanos < untilNanos;
       return missed || handed || closed;
     }
 
-    /** Whether nothing was done for long, and nothing is to be done for long. */
+    /**
+     * Returns true if both the last turn and the next deadline are at least the linger time away.
+     */
     private boolean isLongIdle(long untilNanos) {
       long now = clock.now().monotonicNanos();
       return now - lastTurnNanos >= lingerNanos
           && (untilNanos == Long.MAX_VALUE || untilNanos - now > lingerNanos);
     }
 
-    /** Says that the own thread ends; false if it is wanted after all, and stays. */
+    /**
+     * Announces that the dedicated thread is exiting. Returns false if it must stay because work
+     * arrived.
+     */
     private boolean retires(long untilNanos) {
       setAlarm(untilNanos);
       retired = true;
@@ -282,9 +298,9 @@ public final class ThreadHost implements ActorHost {
 
     @Override
     public void wake() {
-      // Not a read first: what was offered before must be visible to the turn that follows, and
-      // only an exchange is a full fence. With a plain read an offer could be passed over while
-      // the actor parks.
+      // Do not test with a plain read first. Queued input must be visible to the next turn, and
+      // only the atomic update is a full fence. With a plain read, the actor could park and miss
+      // the input.
       if (((int) STATE.getAndBitwiseOr(this, OWNED | WOKEN) & OWNED) == 0) {
         handed = true;
         rouse();

@@ -4,9 +4,9 @@ package io.quorate.core.runtime;
 
 import java.util.concurrent.Executor;
 
-/** A virtual thread for each task: none waits for another. */
+/** Runs each task on a new virtual thread. */
 public final class VirtualThreads implements Executor {
-  /** The only one: it has no state. */
+  /** The shared instance. */
   public static final Executor INSTANCE = new VirtualThreads();
 
   private VirtualThreads() {}

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica keeps of its group beside the log, as readable text with a checksum in its last
- * line:
+ * The membership state that a replica stores next to its log. The format is text, with a checksum
+ * in the last line:
  *
  * <pre>
  * format=1
@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
  * first=1
  * starts=5f0c… 99a1…
  * met.n2=0 4 17ee… 1200      generation, number and id of its start, acknowledged slot
- * aside=…                    why this replica takes no part
- * place=60 0 0 02000…        once the members have changed, or it is to join: see {@link Place}
- * line=7d20…                 if the group was made of a survivor by force
+ * aside=…                    why this replica is excluded
+ * place=60 0 0 02000…        once the members have changed, or while joining: see {@link Place}
+ * line=7d20…                 the lineage, after a forced recovery
  * id=5c1e…                   the group id, once it is known
  * checksum=1d2c3b4a
  * </pre>
  *
- * @param place in the group
- * @param aside null while it may take part
+ * @param place the members and this replica's status among them
+ * @param aside why this replica is excluded from the group, or null if it is not
  */
 record MembersRecord(
     Place place,
@@ -59,7 +59,7 @@ record MembersRecord(
     met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
   }
 
-  /** Creates the record of a replica that has met no peer and knows no group id. */
+  /** Creates the record of a replica that has never connected to a peer and knows no group id. */
   MembersRecord(Place place, Starts starts) {
     this(place, starts, new TreeMap<>(), null, GroupIdentity.UNKNOWN);
   }
@@ -78,7 +78,7 @@ record MembersRecord(
     return new MembersRecord(place, starts, changed, aside, identity);
   }
 
-  /** What was known of those who are no members any more is forgotten. */
+  /** Returns a copy with the new membership, without the records of removed peers. */
   MembersRecord with(Place changed) {
     SortedMap<NodeId, Met> known = new TreeMap<>(met);
     if (changed.slot() > place.slot()) {
@@ -145,9 +145,9 @@ record MembersRecord(
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException it is damaged or of another format; says what is wrong
+   * @throws IllegalArgumentException if the record is damaged or has an unknown format
    */
   static MembersRecord decode(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);

@@ -22,11 +22,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one replica remembers of its group across restarts, and what follows when it meets another
- * one: each is told in which start it was met last, and whoever does not remember that start takes
- * no part until it was recovered. Safe for several threads; blocks where it learns something new,
- * which is durable before it counts, unless the disk takes nothing: a full disk must not keep a
- * group from meeting.
+ * Persists a replica's knowledge of its group, and checks peer handshakes against it. Each side of
+ * a handshake reports the last start that it saw of the other. A replica that has no record of that
+ * start has lost data, and is excluded until it is recovered.
+ *
+ * <p>This class is thread-safe. Methods that learn something new block until it is durable. If that
+ * write fails, they continue anyway, because a full disk must not prevent replicas from connecting.
  */
 public final class Membership {
   static final String MANUAL =
@@ -61,16 +62,17 @@ public final class Membership {
   }
 
   /**
-   * For a replica whose storage has no place for it: it remembers nothing, and nothing is asked of
-   * it.
+   * Returns an instance for storage without a members file. It persists nothing and does not check
+   * for lost data.
    */
   public static Membership unknown(NodeId self, long startId) {
     return without(self, false, startId);
   }
 
   /**
-   * For a replica whose folder may be lost, because the group's log is elsewhere, where its members
-   * register: whoever greets belongs to the group, and what the protocol said last is who does.
+   * Returns an instance for a replica whose directory is disposable, because the log and the member
+   * registry are stored remotely. Any peer of the same group is accepted, and the protocol's latest
+   * report defines the membership.
    */
   public static Membership registered(NodeId self, long startId) {
     return without(self, true, startId);
@@ -87,12 +89,12 @@ public final class Membership {
   }
 
   /**
-   * Reads what the folder remembers; changes nothing.
+   * Reads the members file without modifying it.
    *
-   * @param members who found the group, if nothing is remembered yet; none: this replica is to join
-   *     one
-   * @param startId random, drawn for this start
-   * @throws StorageFault the file is of no use
+   * @param members the initial members, used if the file does not exist; empty to join an existing
+   *     group
+   * @param startId a random id for this start
+   * @throws StorageFault if the file is unreadable or invalid
    */
   public static Membership read(SmallFile file, NodeId self, List<NodeId> members, long startId) {
     byte @Nullable [] bytes = file.read();
@@ -116,9 +118,10 @@ public final class Membership {
   }
 
   /**
-   * Makes the record of a replica that takes the place of one whose disk is lost.
+   * Writes the record for a replica whose disk was lost.
    *
-   * @param wallSeconds makes it newer than the one that was lost
+   * @param wallSeconds the current time, which gives the record a later generation than the lost
+   *     one
    */
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());
@@ -127,11 +130,11 @@ public final class Membership {
   }
 
   /**
-   * Writes down that this replica goes on alone: those who were with it, and do not know that, are
-   * never to meet it again.
+   * Records a forced recovery with this replica as the only member. Former members that still have
+   * the old state can no longer connect.
    *
-   * @param configuration entry of the log that names it alone
-   * @param line drawn for this group, not 0
+   * @param configuration the log entry that makes it the only member
+   * @param line a random, non-zero id for the new lineage
    */
   public synchronized void goOnAlone(Entry configuration, long line) {
     Configuration only = Configuration.decode(configuration.body());
@@ -146,7 +149,7 @@ public final class Membership {
     return Place.founding(Configuration.ofVoters(members));
   }
 
-  /** One sentence for a configuration that names other members than the group has. */
+  /** Returns the message for configured members that differ from the group's actual members. */
   public static String otherMembers(String source, List<NodeId> group, List<NodeId> configured) {
     return "the group has the members "
         + names(group)
@@ -162,48 +165,54 @@ public final class Membership {
     return String.join(", ", members.stream().map(NodeId::value).toList());
   }
 
-  /** The members as of the last change that is known to be committed; any thread. */
+  /**
+   * Returns the last committed configuration, or the latest reported one if members register
+   * remotely.
+   */
   public synchronized Configuration configuration() {
     return registers && inForce != null ? inForce : record.place().committed();
   }
 
-  /** Slot of that change; 0 if there was none since the group was founded. */
+  /** Returns the slot of the last committed membership change, or 0 if there has been none. */
   public synchronized long configuredAt() {
     return record.place().slot();
   }
 
-  /** Whether this replica belongs to the group; if not, it waits to be taken in. */
+  /**
+   * Returns true if this replica is a member, and false if it is waiting to be added or was
+   * removed.
+   */
   public synchronized boolean isMember() {
     return file == null || record.place().isMember();
   }
 
-  /** Whether this replica was removed from the group, and knows it. */
+  /** Returns true if this replica has learned that it was removed from the group. */
   public synchronized boolean isRemoved() {
     return record.place().isRemoved();
   }
 
   /**
-   * Whether this replica cannot tell if it was removed: its disk was lost, and no member has
-   * greeted it as one since.
+   * Returns true if this replica lost its disk and no peer has confirmed its membership since. It
+   * then cannot know whether it was removed.
    */
   public synchronized boolean hasForgotten() {
     return record.place().hasForgotten();
   }
 
-  /** Members that were met and are of a release that cannot change members. */
+  /** Returns the members whose last handshake came from a release without membership changes. */
   public synchronized List<NodeId> olderReleases() {
     return olderReleases.stream().filter(configuration()::has).toList();
   }
 
-  /** What the log says last, committed or not. */
+  /** Records the latest configuration in the log, committed or not. */
   public synchronized void inForce(Configuration latest) {
     inForce = latest;
   }
 
   /**
-   * The log says, committed, who belongs to the group. May block for as long as the disk takes.
+   * Records a committed configuration. May block on disk I/O.
    *
-   * @return whether that is news
+   * @return true if the membership changed
    */
   public synchronized boolean committed(long slot, Configuration members) {
     if (slot <= record.place().slot() || members.equals(record.place().committed())) {
@@ -223,32 +232,36 @@ public final class Membership {
     return identity().isKnown() ? identity() : GroupIdentity.of(startId);
   }
 
-  /** Stores the group id that the log has committed. May block for as long as the disk takes. */
+  /** Stores the group id that the log has committed. May block on disk I/O. */
   public synchronized void identify(GroupIdentity committed) {
     if (!committed.equals(record.identity())) {
       keep(record.with(committed));
     }
   }
 
-  /** Whether nothing was remembered: the first start of this replica, or of this release on it. */
+  /**
+   * Returns true if there was no members file, because the replica is new or was upgraded from a
+   * release without one.
+   */
   public boolean isNew() {
     return isNew;
   }
 
-  /** Why this replica takes no part; null while it may. */
+  /** Returns why this replica is excluded from the group, or null if it is not. */
   public synchronized @Nullable String aside() {
     return record.aside();
   }
 
   /**
-   * Notes one more start; before the replica speaks to anybody.
+   * Records this start. Must be called before the replica connects to any peer.
    *
-   * @param picture of the replica, recent enough
-   * @throws StorageFault nothing can be written, and nothing was before
+   * @param picture supplies the replica's recent status
+   * @throws StorageFault if the write fails and no earlier start is recorded
    */
   public synchronized void begin(Supplier<ReplicaStatus> picture) {
     status = picture;
-    // Who recovers knows that its log may have lost its end, perhaps since an earlier start.
+    // A recovering replica already knows that its log may be incomplete, possibly since an earlier
+    // start.
     lastSlot = recovering() ? Long.MAX_VALUE : picture.get().lastSlot();
     if (file == null || record.aside() != null) {
       return;
@@ -261,17 +274,18 @@ public final class Membership {
       if (record.starts().isEmpty()) {
         throw e;
       }
-      // Goes on as its last start: less is known of it, and nothing wrong.
+      // Continue under the previous start's id. This detects fewer rollbacks, but reports no false
+      // ones.
     }
   }
 
-  /** Whether this replica remembers the present start of another one; for tests. */
+  /** Returns true if this replica has recorded the other's current start. For tests. */
   public synchronized boolean knows(Membership other) {
     Met known = record.met().get(other.self);
     return known != null && known.last().id() == other.startId;
   }
 
-  /** What to tell another replica. */
+  /** Returns the handshake to send to a peer. */
   public synchronized Greeting greeting(NodeId to) {
     if (file == null || record.starts().isEmpty()) {
       Admission admission = registers ? REGISTERED : Admission.UNTOLD;
@@ -283,10 +297,10 @@ public final class Membership {
   }
 
   /**
-   * Checks a peer's greeting. This replica may find that it must take no part, see {@link
-   * #aside()}. A peer that is rejected changes nothing here.
+   * Checks a peer's handshake, which may exclude this replica; see {@link #aside()}. A rejected
+   * peer changes no state.
    *
-   * @return why the two must not talk; null if they may
+   * @return the reason for refusing the connection, or null to accept it
    */
   public @Nullable String meet(NodeId from, Greeting theirs) {
     return check(from, theirs, true);
@@ -331,7 +345,7 @@ public final class Membership {
     return self + " takes no part in its group: " + record.aside();
   }
 
-  /** The connection to another replica ended: what it had acknowledged is worth to be kept. */
+  /** Persists the last slot that a peer acknowledged, after its connection has ended. */
   public synchronized void parted(NodeId from) {
     Met known = met(from);
     if (file != null && known != null && !known.equals(record.met().get(from))) {
@@ -339,7 +353,7 @@ public final class Membership {
     }
   }
 
-  /** What is remembered of a peer, with what a leader knows of it by now. */
+  /** Returns the record of a peer, updated with its replication progress if this replica leads. */
   private @Nullable Met met(NodeId peer) {
     Met known = record.met().get(peer);
     ReplicaStatus picture = picture();
@@ -374,7 +388,7 @@ public final class Membership {
       try {
         place.replace(changed.encode());
       } catch (StorageFault e) {
-        return; // written with the next change
+        return; // The next change retries the write.
       }
     }
   }

@@ -38,7 +38,7 @@ record PeerCheck(
   /** This replica must leave the quorum; the record to store has the reason. */
   record Excluded(MembersRecord record) implements Verdict {}
 
-  /** The replicas may talk, once the record is stored. */
+  /** The connection is accepted once the record is stored. */
   record Accepted(MembersRecord record) implements Verdict {}
 
   Verdict verdict() {
@@ -78,8 +78,9 @@ record PeerCheck(
   }
 
   /**
-   * A peer whose directory this replica has met before is of this group whatever its id. The ids
-   * then differ because old copies were put back, which the later checks report.
+   * Returns true if the peer belongs to another group. A peer whose data directory this replica has
+   * seen before belongs to this group, regardless of its id. The ids then differ because old copies
+   * were restored, which later checks report.
    */
   private boolean isOfOtherGroup() {
     return ours.identity().conflictsWith(theirs.identity()) && !hasMetDirectory();

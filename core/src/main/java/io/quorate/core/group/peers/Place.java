@@ -8,29 +8,32 @@ import io.quorate.core.group.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica knows of the members of its group, and of its own place among them.
+ * A replica's knowledge of the group's members and of its own membership status.
  *
- * @param slot of the last change that is known to be committed; 0: none, it is as it was founded
- * @param committed the members since then; {@link Configuration#UNKNOWN}: it is to join the group
- * @param since slot since which this replica is known to be a member; 0: it founded the group; −1:
- *     it is none yet; −2: it was removed; {@link #FORGOTTEN}: its disk was lost
- * @param expectedAfter slot of the last change when this replica heard that it is expected; −1: it
- *     did not
- * @param line of its group, see {@link Admission#line}
+ * @param slot the slot of the last committed change, or 0 for the initial members
+ * @param committed the members as of that slot, or {@link Configuration#UNKNOWN} before joining
+ * @param since the slot since which this replica is known to be a member; 0 for an initial member,
+ *     -1 if not yet added, -2 if removed, or {@link #FORGOTTEN} if its disk was lost
+ * @param expectedAfter the slot of the last change at the time this replica learned that it is
+ *     being added, or -1
+ * @param line the group's lineage; see {@link Admission#line}
  */
 record Place(long slot, Configuration committed, long since, long expectedAfter, long line) {
   private static final long NOT_YET = -1;
   private static final long NO_LONGER = -2;
 
-  /** A member that has to be told since when; until then nobody can tell that it was removed. */
+  /**
+   * Marks a member that does not know when it joined. Its removal cannot be detected until it
+   * learns that.
+   */
   private static final long FORGOTTEN = Long.MAX_VALUE;
 
-  /** Of a member that founds the group with others, or of nobody's member if there are none. */
+  /** Returns the state of an initial member, or of a joining replica if there are no members. */
   static Place founding(Configuration members) {
     return new Place(0, members, members.equals(Configuration.UNKNOWN) ? NOT_YET : 0, NOT_YET, 0);
   }
 
-  /** Of a member whose disk was lost; the members are those of its configuration. */
+  /** Returns the state of a member whose disk was lost, given the members in its settings. */
   static Place recovered(Configuration members) {
     return new Place(0, members, FORGOTTEN, NOT_YET, 0);
   }
@@ -39,7 +42,9 @@ record Place(long slot, Configuration committed, long since, long expectedAfter,
     return since >= 0;
   }
 
-  /** Whether it lost its disk, and was not told yet since when it belongs to the group. */
+  /**
+   * Returns true if this replica lost its disk and has not yet learned since when it is a member.
+   */
   boolean hasForgotten() {
     return since == FORGOTTEN;
   }
@@ -48,17 +53,19 @@ record Place(long slot, Configuration committed, long since, long expectedAfter,
     return since == NO_LONGER;
   }
 
-  /** The group goes on without this replica. */
+  /** Returns the state after this replica's removal. */
   Place removed() {
     return new Place(slot, committed, NO_LONGER, expectedAfter, line);
   }
 
-  /** The group goes on with this replica alone, and never meets those who were with it. */
+  /**
+   * Returns the state after a forced recovery, which starts a new lineage with this replica alone.
+   */
   Place alone(long at, Configuration only, long newLine) {
     return new Place(at, only, since == FORGOTTEN ? 0 : since, expectedAfter, newLine);
   }
 
-  /** Whether a member of another group of this name speaks. */
+  /** Returns true if the peer belongs to another lineage of this group. */
   boolean isOfOtherLine(Admission word) {
     return isMember()
         && since != FORGOTTEN
@@ -66,14 +73,14 @@ record Place(long slot, Configuration committed, long since, long expectedAfter,
         && word.line() != line;
   }
 
-  /** The log has another configuration, which is committed. */
+  /** Returns the state after a new configuration is committed. */
   Place changed(NodeId self, long at, Configuration members) {
     boolean expected = !isMember() && expectedAfter >= 0 && at > expectedAfter;
     boolean joined = (expected || since == FORGOTTEN) && members.has(self);
     return new Place(at, members, joined ? at : since, expectedAfter, line);
   }
 
-  /** Another replica takes this one for a member, or expects it to become one. */
+  /** Returns the state after a peer reports that this replica is a member or is being added. */
   Place admitted(Admission word) {
     if (isMember() && (since != FORGOTTEN || word.word() != Admission.Word.MEMBER)) {
       return this;
@@ -86,28 +93,28 @@ record Place(long slot, Configuration committed, long since, long expectedAfter,
     };
   }
 
-  /** What becomes of this replica when another one takes it for a stranger. */
+  /** The conclusion when a peer reports that this replica is not a member. */
   enum Fate {
-    /** The other one has not heard of it yet. */
+    /** The peer has not yet learned that this replica was added. */
     AHEAD,
-    /** It has to wait until the group takes it in. */
+    /** This replica must wait until it is added. */
     WAITS,
-    /** It was removed. */
+    /** This replica was removed. */
     REMOVED
   }
 
-  /** Judges by which of both knows the later change. */
+  /** Resolves the disagreement in favor of the replica that knows the later change. */
   Fate amongStrangers(Admission word) {
     if (!isMember()) {
       return Fate.WAITS;
     }
-    return word.slot() > since ? Fate.REMOVED : Fate.AHEAD; // never if it has forgotten
+    return word.slot() > since ? Fate.REMOVED : Fate.AHEAD; // FORGOTTEN always yields AHEAD.
   }
 
   /**
-   * What to tell another replica.
+   * Returns the membership status to report to a peer.
    *
-   * @param inForce what the log says last, committed or not; null: nothing else
+   * @param inForce the latest configuration in the log, committed or not, or null if unknown
    */
   Admission wordFor(NodeId other, @Nullable Configuration inForce) {
     if (!isMember() || since == FORGOTTEN || committed.members().isEmpty()) {
@@ -116,7 +123,7 @@ record Place(long slot, Configuration committed, long since, long expectedAfter,
     if (committed.has(other)) {
       return new Admission(Math.max(slot, since), Admission.Word.MEMBER, line);
     }
-    // Of strangers it knows no more than the members that it has seen.
+    // A claim about a non-member is only as recent as the last configuration seen here.
     boolean expected = inForce != null && inForce.has(other);
     return new Admission(slot, expected ? Admission.Word.EXPECTED : Admission.Word.STRANGER, line);
   }

@@ -8,19 +8,19 @@ import io.quorate.core.greeting.Start;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a replica still has the memory that it had when another one met it. If not, its folder is
- * an older copy, or the first one of a disk that is not the replica's: it would deny what it has
- * acknowledged and vote a second time, so it must take no part. Both sides ask this of both, and
- * find the same.
+ * Detects that a replica has lost state since a peer last saw it, because its directory is an older
+ * copy or is on the wrong disk. Such a replica could deny entries that it acknowledged, or vote
+ * twice, so it must be excluded. Both sides of a handshake run this check in both directions and
+ * get the same results.
  */
 final class Recollection {
   private Recollection() {}
 
   /**
-   * What a replica has forgotten; null if nothing that is known of.
+   * Describes the state that a replica has lost, or returns null if no loss is detected.
    *
-   * @param who tells of itself
-   * @param met how the other one remembers it
+   * @param who the replica's handshake
+   * @param met the peer's record of that replica
    */
   static @Nullable String forgotten(Greeting who, @Nullable Met met) {
     if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {
@@ -41,8 +41,8 @@ final class Recollection {
   }
 
   /**
-   * Whether it takes the place of a lost disk and is not through with it, but was given too low a
-   * generation, by a clock that went wrong.
+   * Returns true if the replica is recovering from a lost disk, but a wrong clock gave it too low a
+   * generation.
    */
   static boolean comesAnew(Greeting who, Start last) {
     return who.recovering()

@@ -19,19 +19,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the members of a group that begins with a backup remember of each other from before their
- * first start: one of which the folder was not made from the same backup in the same restore does
- * not know the start in which the others met it, and takes no part. So no majority can go on
- * without the restored state while a member that has it can tell.
+ * Writes the members files of a group that is restored from a backup. Each file lists a synthetic
+ * first start for every member, derived from the backup and the restore number. A replica whose
+ * directory did not come from the same restore lacks that start and is excluded. A majority
+ * therefore cannot continue without the restored state while a restored member can reach it.
  */
 public final class RestoredMembers {
   private RestoredMembers() {}
 
   /**
-   * Makes the record of one member.
+   * Writes the record of one member.
    *
-   * @param restore number of the restore, the same for all members; later ones have higher numbers
-   * @param backup sum of what was restored
+   * @param restore the restore number, which is the same for all members and higher for later
+   *     restores
+   * @param backup the checksum of the restored backup
    */
   public static void write(
       SmallFile file, NodeId self, List<NodeId> members, long restore, byte[] backup) {

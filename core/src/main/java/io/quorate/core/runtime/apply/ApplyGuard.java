@@ -53,7 +53,7 @@ public final class ApplyGuard {
     return watchdog;
   }
 
-  /** Returns why this replica must not serve clients for now; null if it may. Any thread. */
+  /** Returns why this replica must not serve clients for now, or null if it may. Thread-safe. */
   public @Nullable String suspension() {
     String stall = watchdog.stallReason();
     return stall == null ? verifier.suspension() : stall;

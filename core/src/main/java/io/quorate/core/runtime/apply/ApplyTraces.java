@@ -15,17 +15,17 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a tracer what this replica executes. Confined to the apply loop. */
+/** Reports executed commands to a tracer. Confined to the apply loop. */
 public final class ApplyTraces implements Applier.Witness {
   private final CommandTracer tracer;
   private final Seat seat;
   private final Clock clock;
   private final long startedNanos;
 
-  /** What the present entry was proposed as, if it was proposed here. */
+  /** The batch of the current entry, if this replica proposed it. */
   private @Nullable Batch batch;
 
-  /** Null if what is being executed is not traced. */
+  /** The current command, or null if it is not traced. */
   private @Nullable Command command;
 
   private long beganNanos;
@@ -38,8 +38,8 @@ public final class ApplyTraces implements Applier.Witness {
   }
 
   /**
-   * Who is to see an entry being applied. Nobody if it is older than this replica's start: most of
-   * such entries were applied, and told of, before that.
+   * Returns the witness for an entry, or null if the entry predates this replica's start. Most such
+   * entries were already applied and traced before the restart.
    */
   public Applier.@Nullable Witness of(Entry entry, @Nullable Batch own) {
     batch = own;

@@ -50,7 +50,7 @@ public final class ApplyWatchdog {
     entry = next;
   }
 
-  /** Returns why the state machine is considered stuck; null if it is not. Any thread. */
+  /** Returns why the state machine is considered stuck, or null if it is not. Thread-safe. */
   public @Nullable String stallReason() {
     Stall known = stall;
     return known != null && known.call == applier.running() ? known.reason : null;

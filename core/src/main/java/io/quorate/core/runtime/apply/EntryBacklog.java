@@ -73,7 +73,7 @@ public final class EntryBacklog {
         return false;
       }
       if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
-        held.add(task); // as bounded as the queue it comes from
+        held.add(task); // The backlog limit also bounds this queue.
         continue;
       }
       switch (task) {

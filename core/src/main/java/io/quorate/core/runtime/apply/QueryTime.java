@@ -7,7 +7,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.port.Clock;
 import io.quorate.core.time.GroupTime;
 
-/** What queries may know of the time; looked up by those that ask. Confined to the apply loop. */
+/** The context of a query. It reads the clock only on demand. Confined to the apply loop. */
 final class QueryTime implements QueryContext {
   private final Applier applier;
   private final GroupTime time;
@@ -21,7 +21,7 @@ final class QueryTime implements QueryContext {
     this.clock = clock;
   }
 
-  /** For the next query: one sees one time. */
+  /** Resets the cached time for the next query. The time is constant within a query. */
   QueryTime next() {
     known = false;
     return this;

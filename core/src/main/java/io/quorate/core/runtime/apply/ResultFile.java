@@ -19,7 +19,7 @@ public final class ResultFile {
   /**
    * Wraps a file.
    *
-   * @param file null if the storage has no place for it
+   * @param file the file, or null if the storage does not provide one
    */
   public ResultFile(@Nullable SmallFile file) {
     this.file = file;

@@ -18,17 +18,15 @@ import java.util.Iterator;
 import java.util.function.Supplier;
 
 /**
- * Commands that came a second time while this replica leads: answered from the session's results if
- * the first was applied, made to wait for it if it is on its way, and otherwise admitted like any
- * other. Saves log and nothing else: whether a command is executed is decided at apply, as ever.
- * Confined to the apply loop.
+ * Deduplicates retried commands on the leader. A retry gets the cached result if the original was
+ * applied, waits if the original is in flight, and is otherwise admitted normally. This only saves
+ * log space: the applier still decides whether a command is executed. Confined to the apply loop.
  *
- * <p>A command waits only while everything that was admitted before it is still on its way; as soon
- * as anything was refused, or the role changed, nobody knows of a single command whether it is, and
- * all that wait are admitted again.
+ * <p>A retry waits only while all commands admitted before it are known to be in flight. After any
+ * rejection or role change that is no longer known, so all waiting retries are admitted again.
  */
 public final class Retries {
-  /** Beyond so many, commands are logged again rather than looked for after every turn. */
+  /** Above this limit, retries are logged again instead of being checked after every turn. */
   private static final int WAITING_MAX = 1024;
 
   private static final long LOOK_EVERY_NANOS = 20_000_000;
@@ -57,7 +55,7 @@ public final class Retries {
     this.replies = replies;
   }
 
-  /** Takes one that has just come. */
+  /** Handles a newly arrived retry. */
   void add(Retry retry, Now now) {
     boolean over = waiting.size() >= WAITING_MAX;
     if (!settled(retry, batcher.admittedGeneration(), over, now)) {
@@ -65,9 +63,9 @@ public final class Retries {
     }
   }
 
-  /** Looks whether anything that is waited for has come about; returns when to look again. */
+  /** Checks the waiting retries, and returns the time of the next check. */
   long turn(Now now) {
-    long unused = logNanos(now); // so that it notices when the last entry was applied
+    long unused = logNanos(now); // Records when the last entry was applied.
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
@@ -81,7 +79,7 @@ public final class Retries {
     return waiting.isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + LOOK_EVERY_NANOS;
   }
 
-  /** Answers it or, once there is nothing to wait for, admits it again. */
+  /** Answers or readmits a retry. Returns false if it must keep waiting. */
   private boolean settled(Retry retry, long generation, boolean over, Now now) {
     ReplySink sink = retry.sink();
     switch (applier.answerAgain(
@@ -125,14 +123,14 @@ public final class Retries {
     wakeLoop.run();
   }
 
-  /** Ends one that will not be looked at any more; this sending was surely not logged. */
+  /** Rejects a retry. This attempt was definitely not logged. */
   void refuse(Retry retry, Refusal why) {
     batcher.admission().release(retry.admittedBytes());
     metrics.commandsRefused().increment();
     replies.refuse(retry.sink(), retry.tag(), why);
   }
 
-  /** Ends all that wait. */
+  /** Rejects all waiting retries. */
   void refuseAll(Refusal why) {
     for (Retry retry = waiting.poll(); retry != null; retry = waiting.poll()) {
       refuse(retry, why);

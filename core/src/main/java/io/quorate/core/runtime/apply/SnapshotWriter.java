@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes one captured snapshot at a time, beside further applies. */
+/** Writes one captured snapshot at a time, while the apply loop continues. */
 public final class SnapshotWriter implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
@@ -71,12 +71,14 @@ public final class SnapshotWriter implements Actor {
     this.disk = disk;
   }
 
-  /** Whether a snapshot is being written. Any thread. */
+  /** Returns true if a snapshot is being written. Thread-safe. */
   boolean busy() {
     return request.get() != null;
   }
 
-  /** Takes over the capture; only while not busy; by the apply loop. */
+  /**
+   * Takes ownership of a capture. Called by the apply loop, and only when this writer is not busy.
+   */
   void offer(Capture capture, Now now, ReplySink sink, long tag) {
     long deadlineNanos = now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
     request.set(new Request(capture, Long.toHexString(now.wallNanos()), deadlineNanos, sink, tag));
@@ -102,7 +104,8 @@ public final class SnapshotWriter implements Actor {
     if (!verifier.allows(work.capture.lastIndex()) && now.monotonicNanos() < work.deadlineNanos) {
       return work.deadlineNanos;
     }
-    // Whoever is answered may ask for the next one at once.
+    // Clear the request before replying, because the caller may immediately request another
+    // snapshot.
     SnapshotRef saved;
     try {
       saved = save(work, now);
@@ -138,7 +141,7 @@ public final class SnapshotWriter implements Actor {
         String epoch = HexFormat.of().toHexDigits(draft.epoch());
         String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
         if (!disk.isEnough()) {
-          store.prune(1, leases.pinned(now)); // or the new one may not fit
+          store.prune(1, leases.pinned(now)); // Frees space for the new snapshot.
         }
         saved = store.save(capture.draft(id), capture);
         store.prune(disk.isEnough() ? keep : 1, leases.pinned(now));
@@ -148,14 +151,17 @@ public final class SnapshotWriter implements Actor {
     }
   }
 
-  /** The state could not be captured. By the apply loop. */
+  /** Reports that the state could not be captured. Called by the apply loop. */
   void refuse(StateNotSaved failure, ReplySink sink, long tag) {
     note(failure);
     Replies.refuse(
         sink, tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(failure.getMessage())));
   }
 
-  /** Nothing is lost: the log stays as long as it is, and the apply loop asks again. */
+  /**
+   * Records a failed snapshot. No data is lost: the log is not compacted, and the apply loop
+   * retries.
+   */
   private void note(RuntimeException failure) {
     String why = String.valueOf(failure.getMessage());
     if (!disk.lacksSnapshot()) {
@@ -166,7 +172,7 @@ public final class SnapshotWriter implements Actor {
     disk.snapshotEnded(false, postponed ? "" : why);
   }
 
-  /** Answers whoever waits; once the replica is halted. */
+  /** Rejects the pending request after the replica has halted. */
   public void refuseEverything() {
     Request left = request.getAndSet(null);
     if (left != null) {
@@ -176,8 +182,8 @@ public final class SnapshotWriter implements Actor {
   }
 
   /**
-   * The newest snapshot if it is of this slot: a second one would hold the same, and which of the
-   * two is pruned as the older one would be a matter of names.
+   * Returns the newest snapshot if it is at this slot, otherwise null. A second snapshot would have
+   * the same content, and only their names would decide which one is pruned.
    */
   private @Nullable SnapshotRef existing(long slot) {
     List<SnapshotRef> complete = store.list();

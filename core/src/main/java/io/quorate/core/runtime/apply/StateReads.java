@@ -17,7 +17,10 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 
-/** Asks the state machine for reads, once it is as far as they need. Confined to the apply loop. */
+/**
+ * Runs queries once the state machine has reached the position that they require. Confined to the
+ * apply loop.
+ */
 public final class StateReads {
   private record Waiting(ReadCall call, ReadCall.Terms terms) {}
 
@@ -47,7 +50,7 @@ public final class StateReads {
     this.replies = replies;
   }
 
-  /** Serves reads that have just come, or keeps them. */
+  /** Serves or queues newly arrived reads. */
   void add(List<ReadCall> calls, ReadCall.Terms terms) {
     for (ReadCall call : calls) {
       if (isReached(terms)) {
@@ -60,7 +63,7 @@ public final class StateReads {
     }
   }
 
-  /** Serves what the state has reached; refuses what waited too long. */
+  /** Serves the reads that are ready, and rejects those that have timed out. */
   void turn(Now now) {
     if (waiting.isEmpty()) {
       return;
@@ -79,7 +82,7 @@ public final class StateReads {
     }
   }
 
-  /** When the first one will have waited too long. */
+  /** Returns the deadline of the oldest waiting read. */
   long deadlineNanos() {
     Waiting first = waiting.peekFirst();
     return first == null ? Long.MAX_VALUE : first.call.deadlineNanos();
@@ -104,7 +107,7 @@ public final class StateReads {
           question == null
               ? applier.query(call.query(), time.next())
               : question.answer(applier.outbox(), time.next());
-    } catch (QueryFailed failure) { // the user's own code: an answer to this caller only
+    } catch (QueryFailed failure) { // A failure in user code affects only this caller.
       refuse(call, failure.refusal());
       return;
     }
@@ -113,7 +116,10 @@ public final class StateReads {
     replies.touch(call.sink());
   }
 
-  /** Between the proof and this moment more time has passed than the caller allows. */
+  /**
+   * Resubmits a read to the protocol because its confirmation is now older than the staleness
+   * bound.
+   */
   private void decideAgain(ReadCall call, long nowNanos) {
     if (call.deadlineNanos() - nowNanos <= 0) {
       refuse(
@@ -128,7 +134,7 @@ public final class StateReads {
     }
   }
 
-  /** Refuses all that wait. */
+  /** Rejects all waiting reads. */
   void refuseAll(Refusal why) {
     for (Waiting read = waiting.poll(); read != null; read = waiting.poll()) {
       refuse(read.call, why);

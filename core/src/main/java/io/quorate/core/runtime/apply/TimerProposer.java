@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Proposes on the leader that due timers fire. All replicas decide this alike when they apply the
- * proposal, by consensus time. Confined to the apply loop, except for refusals.
+ * Proposes the firing of due timers on the leader. When the proposal is applied, every replica
+ * makes the same decision from consensus time. Confined to the apply loop, except for refusals.
  */
 public final class TimerProposer implements ReplySink {
   private static final int AT_ONCE_MAX = 4096;
@@ -34,13 +34,16 @@ public final class TimerProposer implements ReplySink {
   private final LoopQueue loop;
   private final ApplyQueue apply;
 
-  /** Proposed and not answered yet: until they are nobody can tell which are still to be fired. */
+  /**
+   * The number of unanswered proposals. Until it is zero, it is unknown which timers still need
+   * firing.
+   */
   private final AtomicInteger inFlight = new AtomicInteger();
 
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  // Consensus time when this replica was told that its own is ahead of it, and when that was.
+  // Set when a firing was too early: the consensus time and the monotonic time at that point.
   private boolean ahead;
   private boolean wasEarly;
   private long provedNanos;
@@ -61,7 +64,7 @@ public final class TimerProposer implements ReplySink {
     this.apply = apply;
   }
 
-  /** Does what is due; returns when it wants to look again. */
+  /** Proposes the timers that are due, and returns the time of the next call. */
   long turn(Now now) {
     Timers timers = applier.outbox().timers();
     if (timers.size() == 0 || inFlight.get() > 0 || role.get().role() != Role.LEADER) {
@@ -91,9 +94,9 @@ public final class TimerProposer implements ReplySink {
   }
 
   /**
-   * Consensus time as this replica would tell it, unless the log has shown that to be ahead. Then
-   * it is counted from there, a little too fast: so a long wait is cut in a few steps to what is
-   * left.
+   * Estimates consensus time. If an early firing has shown that the local estimate is ahead,
+   * extrapolates from the log's time instead. The extrapolation runs slightly fast, so a long wait
+   * converges in a few attempts.
    */
   private long timeAt(Now now) {
     long floorNanos = applier.timeFloorNanos();
@@ -127,7 +130,7 @@ public final class TimerProposer implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    wasEarly |= result.length == Long.BYTES; // by so much
+    wasEarly |= result.length == Long.BYTES; // The result is the time remaining.
     inFlight.decrementAndGet();
   }
 

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does one duty whenever its replica leads. Each leadership begins with a linearizable read on the
- * own replica: once that is answered it has applied everything up to its take-over and proved that
- * it leads.
+ * Runs one duty while its replica is the leader. Each leadership starts with a linearizable read on
+ * the local replica. Its success confirms the leadership and shows that all entries up to the
+ * takeover are applied.
  */
 final class DutyRunner implements Consumer<RoleChange> {
   private static final long ASK_AGAIN_MILLIS = 100;
@@ -50,7 +50,7 @@ final class DutyRunner implements Consumer<RoleChange> {
 
   private void begin(LeaderTerm term) throws Exception {
     while (leads(term)) {
-      // The read is a proof only if the same epoch leads before and after it.
+      // The read confirms leadership only if the epoch is the same before and after it.
       if (isAnswered() && leads(term)) {
         duty.begin(term);
         return;
@@ -70,7 +70,7 @@ final class DutyRunner implements Consumer<RoleChange> {
     return answered.get();
   }
 
-  /** The threads that may still work for a moment. */
+  /** Stops the duty, and returns the threads that may still be running. */
   synchronized List<Thread> close() {
     closed = true;
     return present == null ? List.of() : present.end();

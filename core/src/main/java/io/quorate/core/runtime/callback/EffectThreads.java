@@ -13,17 +13,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls each handler on a virtual thread of its own, which is interrupted when the time is up. */
+/** Runs each handler call on its own virtual thread, and interrupts it on timeout. */
 public final class EffectThreads implements EffectHost {
   private static final Logger LOG = LoggerFactory.getLogger(EffectThreads.class);
 
-  /** A handler, and how it is used. */
+  /** A handler and its options. */
   public record Registered(EffectHandler handler, EffectOptions options) {}
 
   private final Map<String, Registered> handlers;
   private final Map<String, EffectOptions> types = new TreeMap<>();
 
-  /** Has these handlers, by the type of effect. */
+  /** Creates a host with the given handlers, keyed by effect type. */
   public EffectThreads(Map<String, Registered> handlers) {
     this.handlers = Map.copyOf(handlers);
     handlers.forEach((type, registered) -> types.put(type, registered.options()));
@@ -43,7 +43,7 @@ public final class EffectThreads implements EffectHost {
     return new Call(type, registered.handler(), payload, attempt, listener).start();
   }
 
-  /** One attempt; whoever ends it first is heard, the others are not. */
+  /** One attempt. Only the first of completion, timeout and cancellation takes effect. */
   private static final class Call implements Running {
     private final String type;
     private final EffectHandler handler;
@@ -76,13 +76,16 @@ public final class EffectThreads implements EffectHost {
         }
       } catch (GivenUp e) {
         fail(String.valueOf(e.getMessage()), true);
-      } catch (Throwable e) { // errors, too: they are of the user's code, and end this attempt only
+      } catch (Throwable e) { // Even an Error in user code fails only this attempt.
         LOG.debug("the handler of {} failed", type, e);
         fail(String.valueOf(e), false);
       }
     }
 
-    /** A handler that ignores the interrupt goes on, but nobody waits for it. */
+    /**
+     * Enforces the timeout. A handler that ignores the interrupt keeps running, but its result is
+     * discarded.
+     */
     private void watch() {
       try {
         if (!worker.join(attempt.timeout())) {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A {@link Lead}, with the threads that work under it. */
+/** A {@link Lead} and the threads that run its tasks. */
 final class LeaderTerm implements Lead {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
 
@@ -56,7 +56,7 @@ final class LeaderTerm implements Lead {
     run(() -> repeat(periodNanos, task));
   }
 
-  /** Runs it on a thread that is interrupted when this is over. */
+  /** Runs a task on a thread that is interrupted when the leadership ends. */
   synchronized void run(Task work) {
     if (over) {
       return;
@@ -69,7 +69,7 @@ final class LeaderTerm implements Lead {
     long startNanos = System.nanoTime();
     while (true) {
       attempt(task);
-      boolean unused = Thread.interrupted(); // by the task itself; else this is over, too
+      boolean unused = Thread.interrupted(); // If end() interrupted us, over is also set.
       if (over) {
         return;
       }
@@ -82,7 +82,7 @@ final class LeaderTerm implements Lead {
   private void attempt(Task task) {
     try {
       task.run();
-    } catch (Throwable e) { // errors, too: they are of the user's code, and end this run only
+    } catch (Throwable e) { // Even an Error in user code fails only this run.
       if (over) {
         LOG.debug("what the leader of epoch {} did was ended", epoch, e);
       } else {
@@ -91,10 +91,10 @@ final class LeaderTerm implements Lead {
     }
   }
 
-  /** Leadership is lost. The other threads that may still work for a moment. */
+  /** Ends the leadership, and returns the other threads that may still be running. */
   synchronized List<Thread> end() {
     over = true;
-    threads.remove(Thread.currentThread()); // whoever ends it from within has more to do
+    threads.remove(Thread.currentThread()); // The calling thread must not interrupt itself.
     threads.forEach(Thread::interrupt);
     return List.copyOf(threads);
   }

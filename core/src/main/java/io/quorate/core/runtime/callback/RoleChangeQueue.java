@@ -26,7 +26,7 @@ final class RoleChangeQueue {
     this.listener = listener;
   }
 
-  /** Any thread; never blocks. */
+  /** Queues a change. Thread-safe and non-blocking. */
   synchronized void offer(RoleChange change) {
     if (closed) {
       return;
@@ -44,7 +44,7 @@ final class RoleChangeQueue {
     for (RoleChange next = take(); next != null; next = take()) {
       try {
         listener.accept(next);
-      } catch (Throwable e) { // errors, too: they are of the user's code, and end this call only
+      } catch (Throwable e) { // Even an Error in user code fails only this call.
         LOG.warn("a listener failed on the change to {} in epoch {}", next.role(), next.epoch(), e);
       }
     }

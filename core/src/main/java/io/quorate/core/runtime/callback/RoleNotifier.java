@@ -23,21 +23,21 @@ import java.util.function.Consumer;
  * observer.
  */
 public final class RoleNotifier implements Observer, AutoCloseable {
-  /** How long the end of a replica waits for work that was interrupted. */
+  /** How long closing waits for listeners and interrupted duties. */
   private static final Duration LAST_WORK_MAX = Duration.ofSeconds(1);
 
-  /** Who is served; the same for every replica that is started with them. */
+  /** The application's listeners and duties. Several replicas may share one instance. */
   public record Users(List<Consumer<RoleChange>> listeners, List<Lead.Duty> duties) {
-    /** Nobody. */
+    /** No listeners or duties. */
     public static final Users NONE = new Users(List.of(), List.of());
 
-    /** Keeps them as they are now. */
+    /** Copies the lists. */
     public Users {
       listeners = List.copyOf(listeners);
       duties = List.copyOf(duties);
     }
 
-    /** Whether there is nobody to serve. */
+    /** Returns true if there are no listeners or duties. */
     public boolean isEmpty() {
       return listeners.isEmpty() && duties.isEmpty();
     }
@@ -50,17 +50,17 @@ public final class RoleNotifier implements Observer, AutoCloseable {
   private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
   private boolean stopped;
 
-  /** Serves nobody before {@link #begin}. */
+  /** Creates a notifier that delivers nothing until {@link #begin} is called. */
   public RoleNotifier(Users users, Observer next) {
     this.users = users;
     this.next = next;
   }
 
   /**
-   * Tells everybody of the present role, and from now on of each change.
+   * Delivers the current role and all later changes.
    *
-   * @param replica that this observes
-   * @param log what duties work with
+   * @param replica the observed replica
+   * @param log the log that duties use
    */
   public synchronized void begin(Replica replica, ReplicatedLog log) {
     for (Lead.Duty duty : users.duties()) {
@@ -94,7 +94,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
     tell(new RoleChange(role, last.epoch(), Optional.empty(), reason), true);
   }
 
-  /** A replica that stopped for good has no other role any more, whatever its loop still says. */
+  /** Delivers a change. After a halt, any further changes from the replica loop are ignored. */
   private synchronized void tell(RoleChange change, boolean forGood) {
     boolean same =
         change.role() == last.role()
@@ -123,10 +123,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
     next.onTrace(trace);
   }
 
-  /**
-   * Ends all duties, and tells nothing new. Waits for those who work for this replica, but not for
-   * long.
-   */
+  /** Stops all duties and notifications, and waits briefly for their threads. */
   @Override
   public void close() {
     List<Thread> working = new ArrayList<>();
@@ -140,7 +137,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
       });
     }
     runners.forEach(each -> working.addAll(each.close()));
-    working.remove(Thread.currentThread()); // one of them ends the replica: it has more to do
+    working.remove(Thread.currentThread()); // A callback may be closing the replica.
     long deadline = System.nanoTime() + LAST_WORK_MAX.toNanos();
     try {
       for (Thread each : working) {

@@ -9,18 +9,17 @@ import io.quorate.core.protocol.RoleChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that reach a follower while its group has no leader wait there for the next one. If the
- * follower is elected it has them already; else their callers learn at once who was, or to whom it
- * gave way. Otherwise they would ask one replica after the other again and again, on machines that
- * have an election to hold.
+ * Holds commands on a follower during an election. If the follower wins, it already has them.
+ * Otherwise it redirects their callers as soon as it knows the winner or the likely winner. Without
+ * this, clients would poll all replicas while those are busy with the election.
  *
- * <p>One that has just lost the leadership lets nobody wait: the others may long have gone on
- * without it. Written by the loop, read by any thread.
+ * <p>A deposed leader holds no commands, because the others may have elected a new leader long ago.
+ * The replica loop writes this state, and any thread may read it.
  */
 final class LeaderWait {
   /**
-   * More than an election takes when a process has died. Beyond it, the others may have a leader
-   * that this replica cannot hear.
+   * The maximum wait, which exceeds the election time after a process crash. After that, the others
+   * may have a leader that this replica cannot reach.
    */
   static final long LONGEST_NANOS = 100_000_000;
 
@@ -29,14 +28,15 @@ final class LeaderWait {
   private long untilNanos = Long.MAX_VALUE;
   private volatile boolean open;
 
-  /** Whether commands are let in though nobody leads. */
+  /** Returns true if commands are admitted although there is no leader. */
   boolean isOpen() {
     return open;
   }
 
   /**
-   * A leader whose connection broke counts as none until it is heard again, though a protocol may
-   * go on to name it: callers who come now have most likely just lost it, too.
+   * Tracks the connection to the leader. A disconnected leader counts as absent until its next
+   * message, even if the protocol still reports it, because new callers have probably just lost it
+   * too.
    */
   void see(Event event, RoleChange role) {
     if (event instanceof Event.Disconnected lost && lost.peer().equals(role.leader())) {
@@ -48,14 +48,14 @@ final class LeaderWait {
     }
   }
 
-  /** Says whether the commands that have come are to stay where they are. */
+  /** Updates the state, and returns true if admitted commands should keep waiting. */
   boolean holds(RoleChange role, long nowNanos) {
     NodeId leader = role.leader();
     if (role.role() == Role.LEADER || (leader != null && !leader.equals(missed))) {
       missed = null;
       deposed = role.role() == Role.LEADER;
       untilNanos = Long.MAX_VALUE;
-      if (open) { // a write that others see costs more than a look, and this is asked each turn
+      if (open) { // Avoids a volatile write in every turn.
         open = false;
       }
     } else if (!deposed) {
@@ -67,7 +67,7 @@ final class LeaderWait {
     return open;
   }
 
-  /** When they will have waited for long enough. */
+  /** Returns when the wait ends. */
   long deadlineNanos() {
     return open ? untilNanos : Long.MAX_VALUE;
   }

@@ -83,29 +83,33 @@ public final class ReplicaLoop implements Actor {
     status = core.status();
   }
 
-  /** Returns the core's status, at most a few milliseconds old. Any thread. */
+  /**
+   * Returns the core's recent status, which turns refresh every 20 ms and on role changes.
+   * Thread-safe.
+   */
   public ReplicaStatus status() {
     return status;
   }
 
-  /** Returns the latest role. Any thread. */
+  /** Returns the latest role. Thread-safe. */
   public RoleChange role() {
     return out.role();
   }
 
-  /** Returns true if commands may wait here for an election to end. Any thread. */
+  /** Returns true if commands may wait here for an election to end. Thread-safe. */
   public boolean awaitsLeader() {
     return leaderWait.isOpen();
   }
 
-  /** Returns how far consensus time is ahead of this machine's wall clock. Any thread. */
+  /** Returns how far consensus time is ahead of this machine's wall clock. Thread-safe. */
   public long aheadNanos() {
     return aheadSeenNanos;
   }
 
   /**
-   * Fixes the input of a turn before the clock is read. That time would be too early for later
-   * input: a proof would seem younger than it is, and a promise would end too soon.
+   * Collects the input of a turn before the clock is read. Later input would get too early a
+   * timestamp, so a leadership confirmation would seem fresher than it is, and a lease promise
+   * would end too soon.
    */
   @Override
   public void gather() {

@@ -13,12 +13,12 @@ import io.quorate.core.runtime.shared.LogTime;
 import io.quorate.core.session.ExpireSessions;
 
 /**
- * Proposes on the leader that silent sessions expire. All replicas decide this alike when they
- * apply the proposal, by consensus time. Confined to the replica loop.
+ * Proposes the expiry of inactive sessions on the leader. When the proposal is applied, every
+ * replica makes the same decision from consensus time. Confined to the replica loop.
  *
- * <p>Silence counts only while a leader was listening. A new leader starts with a grace period. A
- * leader that was paused, or could not lead for a while, subtracts that time from its clock and
- * catches up at half speed, so that live clients are heard first.
+ * <p>Inactivity counts only while a leader is available. A new leader starts with a grace period. A
+ * leader that was paused or unable to lead subtracts that time from its clock and catches up at
+ * half speed, so that live clients can send keep-alives first.
  */
 final class SessionExpirer {
   private static final long PROPOSE_EVERY_NANOS = 1_000_000_000;
@@ -39,15 +39,15 @@ final class SessionExpirer {
     this.batcher = batcher;
   }
 
-  /** Stops counting silence, because keep-alives cannot be logged at the moment. */
+  /** Stops counting inactivity, because keep-alives cannot be logged at the moment. */
   void pause() {
     leads = false;
   }
 
   /**
-   * Does what is due.
+   * Proposes an expiry if one is due.
    *
-   * @param lateNanos by how much this turn came too late
+   * @param lateNanos how late this turn started
    */
   void turn(Now now, long lateNanos, RoleChange role) {
     boolean led = leads;

@@ -75,12 +75,15 @@ public final class TurnEffects implements Effects {
     this.onRole = onRole;
   }
 
-  /** The last change of role. Any thread. */
+  /** Returns the last role change. Thread-safe. */
   public RoleChange role() {
     return role;
   }
 
-  /** Who is likely to lead soon; null if the core has named nobody since its role last changed. */
+  /**
+   * Returns the likely next leader, or null if the core has reported none since the last role
+   * change.
+   */
   @Nullable NodeId expectedLeader() {
     return expected;
   }

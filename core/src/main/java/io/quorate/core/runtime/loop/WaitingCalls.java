@@ -109,7 +109,7 @@ public final class WaitingCalls {
   /** Lets the reads be served from the state at {@code slot}, until the given time. */
   void answerReads(long readId, long slot, long freshUntilNanos) {
     List<ReadCall> group = reads.remove(readId);
-    if (group != null) { // else it timed out before
+    if (group != null) { // Otherwise the reads have already timed out.
       apply.offer(new Task.Reads(group, new ReadCall.Terms(slot, 0, freshUntilNanos)));
     }
   }

@@ -125,7 +125,7 @@ public final class Replica implements AutoCloseable {
   private final ApplyWatchdog watchdog;
   private final ActorHost.Handle applyHandle;
 
-  /** Null if there is no handler that it could call. */
+  /** Null if no effect handlers are registered. */
   private final @Nullable OutboxRunner runner;
 
   private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
@@ -394,7 +394,10 @@ public final class Replica implements AutoCloseable {
     return halt.halted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.sentence()) : last;
   }
 
-  /** Asks by a linearizable read, without the user's state machine. */
+  /**
+   * Queries timers and side effects with a linearizable read, without calling the user's state
+   * machine.
+   */
   public void ask(Question question, ReplySink sink) {
     requests.ask(question, sink, 0);
   }

@@ -35,7 +35,10 @@ public record ReplicaStorage(
     @Nullable SmallFile results) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStorage.class);
 
-  /** Restores the newest snapshot that can be read; an older one serves if the log reaches it. */
+  /**
+   * Restores the newest readable snapshot. An older one is usable if the log still continues from
+   * it.
+   */
   @Nullable SnapshotRef restoreNewest(Applier applier) {
     List<SnapshotRef> complete = snapshots.found();
     StorageFault first = null;

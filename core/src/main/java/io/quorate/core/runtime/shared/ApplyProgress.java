@@ -5,7 +5,10 @@ package io.quorate.core.runtime.shared;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.outbox.OutboxSummary;
 
-/** How far the state machine is, for other threads; told by the apply loop after each turn. */
+/**
+ * The progress of the state machine, which the apply loop publishes to other threads after each
+ * turn.
+ */
 public final class ApplyProgress {
   private volatile long appliedSlot;
   private volatile long appliedEpoch;
@@ -18,7 +21,7 @@ public final class ApplyProgress {
   private volatile long checkpointDueBytes;
   private volatile int version;
 
-  /** That of a state machine that was just restored. */
+  /** Starts with the state of a newly restored applier. */
   public ApplyProgress(Applier applier) {
     publish(applier, 0);
   }
@@ -37,27 +40,27 @@ public final class ApplyProgress {
     appliedSlot = applier.appliedSlot();
   }
 
-  /** Last slot applied. */
+  /** Returns the last applied slot. */
   public long appliedSlot() {
     return appliedSlot;
   }
 
-  /** Epoch of the last entry applied. */
+  /** Returns the epoch of the last applied entry. */
   public long appliedEpoch() {
     return appliedEpoch;
   }
 
-  /** Last command applied. */
+  /** Returns the index of the last applied command. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** Bytes of log applied since the last checkpoint, once they are enough for another; else 0. */
+  /** Returns the log bytes applied since the last checkpoint if another one is due, otherwise 0. */
   public long checkpointDueBytes() {
     return checkpointDueBytes;
   }
 
-  /** Open sessions. */
+  /** Returns the number of open sessions. */
   public int sessions() {
     return sessions;
   }
@@ -67,7 +70,7 @@ public final class ApplyProgress {
     return effectChanges;
   }
 
-  /** Timers and effects. */
+  /** Returns a summary of timers and side effects. */
   public OutboxSummary outbox() {
     return outbox;
   }
@@ -77,12 +80,12 @@ public final class ApplyProgress {
     return version;
   }
 
-  /** Consensus time at which the first session expires. */
+  /** Returns the consensus time at which the next session expires. */
   public long earliestExpiryNanos() {
     return earliestExpiryNanos;
   }
 
-  /** Consensus time that was reached by applying; before the first entry there is none. */
+  /** Returns the consensus time of the applied state. It is meaningless before the first entry. */
   public long timeFloorNanos() {
     return timeFloorNanos;
   }

@@ -14,17 +14,20 @@ import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits for the apply loop, and how that is woken. Any thread may add; the apply loop takes.
+ * The input queue of the apply loop. Any thread may add tasks, and only the apply loop removes
+ * them.
  */
 public final class ApplyQueue {
-  /** Of entries that are read back from the disk, so much is in memory at a time. */
+  /** The size limit for one read of entries from disk. */
   public static final int READ_BACK_BYTES_MAX = 4 << 20;
 
-  /** Something to do, in the order in which it came. */
+  /** A task for the apply loop. Tasks are queued in arrival order. */
   public sealed interface Task {
     record Apply(Entry entry, @Nullable Batch batch) implements Task {}
 
-    /** Entries that are no longer in memory, from {@code fromSlot}, one for each batch. */
+    /**
+     * Entries to read from disk, starting at {@code fromSlot}. The array has one element per slot.
+     */
     record Range(long fromSlot, @Nullable Batch[] batches) implements Task {}
 
     record Install(SnapshotRef snapshot) implements Task {}
@@ -36,7 +39,7 @@ public final class ApplyQueue {
 
     record Watch(EventQuestions.Asked question) implements Request {}
 
-    /** A command of a session that was admitted before. Its bytes count as admitted. */
+    /** A retry of an admitted session command. Its bytes count towards the admission limit. */
     record Retry(
         long session,
         long sequence,
@@ -66,13 +69,15 @@ public final class ApplyQueue {
   private final AtomicLong submissions = new AtomicLong();
   public final Waker waker = new Waker();
 
-  /** A committed entry, the next one; by the replica's loop, which wakes afterwards. */
+  /**
+   * Queues the next committed entry. The replica loop calls this, and then wakes the apply loop.
+   */
   public void offerEntry(Entry entry, @Nullable Batch batch) {
     backlogBytes.addAndGet(entry.sizeBytes());
     tasks.add(new Task.Apply(entry, batch));
   }
 
-  /** Committed entries that are on disk only. */
+  /** Queues committed entries that must be read from disk. */
   public void offerRange(long fromSlot, @Nullable Batch[] batches) {
     backlogBytes.addAndGet(READ_BACK_BYTES_MAX);
     tasks.add(new Task.Range(fromSlot, batches));
@@ -84,7 +89,7 @@ public final class ApplyQueue {
     wake();
   }
 
-  /** Damaged entries were put back: what waits for one may look again. */
+  /** Signals that entries were repaired, so that a stalled read can be retried. */
   public void onRepaired() {
     repairs.incrementAndGet();
     wake();
@@ -114,22 +119,22 @@ public final class ApplyQueue {
     waker.wake();
   }
 
-  /** Committed bytes that wait here. */
+  /** Returns the size of the committed entries that are waiting to be applied. */
   public long backlogBytes() {
     return backlogBytes.get();
   }
 
-  /** How often damaged entries were put back. */
+  /** Returns the number of repairs signaled so far. */
   public long repairs() {
     return repairs.get();
   }
 
-  /** The next task; null if there is none. By the apply loop. */
+  /** Removes the next task, or returns null if there is none. Called by the apply loop. */
   public @Nullable Task poll() {
     return tasks.poll();
   }
 
-  /** So many bytes wait no more. By the apply loop. */
+  /** Subtracts applied bytes from the backlog. Called by the apply loop. */
   public void applied(long bytes) {
     backlogBytes.addAndGet(-bytes);
   }

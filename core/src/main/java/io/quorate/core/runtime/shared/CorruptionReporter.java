@@ -11,16 +11,16 @@ public final class CorruptionReporter {
   private final LoopQueue loop;
   private final boolean repairs;
 
-  /** Reports to the core of a loop, if its protocol repairs. */
+  /** Creates a reporter. {@code repairs} states whether the protocol supports repair. */
   public CorruptionReporter(LoopQueue loop, boolean repairs) {
     this.loop = loop;
     this.repairs = repairs;
   }
 
   /**
-   * Tells the core. Any thread.
+   * Reports damage to the core. Thread-safe.
    *
-   * @throws StorageFault nobody here repairs: the replica halts
+   * @throws StorageFault if the protocol does not support repair; this halts the replica
    */
   public void report(DamagedEntries damage) {
     if (!repairs) {

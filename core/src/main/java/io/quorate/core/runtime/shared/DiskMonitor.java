@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * keep sessions alive, and log the deletions after which a snapshot fits again.
  */
 public final class DiskMonitor {
-  /** How soon after a write the disk is looked at. */
+  /** The interval between free space checks while the log is being written. */
   private static final long LOOK_NANOS = 100_000_000;
 
-  /** How often a full one is looked at. */
+  /** The interval between checks while space is low. */
   private static final long LOOK_AGAIN_NANOS = 500_000_000;
 
   private static final long LOOK_BYTES = 1 << 20;
@@ -32,7 +32,7 @@ public final class DiskMonitor {
   private final LogStore log;
   private final StateMachine stateMachine;
 
-  /** Whether commands go to this disk at all. */
+  /** Whether the log is stored on this disk. */
   private final boolean logHere;
 
   private long lookedNanos;
@@ -50,9 +50,9 @@ public final class DiskMonitor {
   }
 
   /**
-   * So much was written: looks at the disk if it is time to. By the log writer.
+   * Records a write, and checks the free space if that is due. Called by the log writer.
    *
-   * @return whether something changed that the protocol wants to know
+   * @return true if the result of {@link #isEnough} changed, which the protocol must be told
    */
   public boolean written(long bytes, Now now) {
     writtenBytes += bytes;
@@ -64,7 +64,7 @@ public final class DiskMonitor {
     return becomes(log.room());
   }
 
-  /** When the disk is to be looked at without a write; never while nothing happens to it. */
+  /** Returns when the next check is due. An idle disk with enough space is not checked. */
   public long nextLookNanos() {
     if (!isEnough()) {
       return lookedNanos + LOOK_AGAIN_NANOS;
@@ -72,7 +72,7 @@ public final class DiskMonitor {
     return writtenBytes > 0 ? lookedNanos + LOOK_NANOS : Long.MAX_VALUE;
   }
 
-  /** A write found no space at all. By the log writer. */
+  /** Records that a write failed because the disk is full. Called by the log writer. */
   public boolean refused(LogStore.NoSpace why) {
     return becomes(new DiskRoom(Level.NONE, String.valueOf(why.getMessage())));
   }
@@ -83,17 +83,17 @@ public final class DiskMonitor {
     return before != isEnough();
   }
 
-  /** Whether all commands may be written here. */
+  /** Returns true if there is enough space for all commands. */
   public boolean isEnough() {
     return room.level() == Level.ENOUGH;
   }
 
-  /** Whether even the reserve of the log is nearly gone. */
+  /** Returns true if even the log's reserve is almost exhausted. */
   public boolean isNone() {
     return logHere && room.level() == Level.NONE;
   }
 
-  /** What the protocol says of the others. By the loop. */
+  /** Records the protocol's report of full remote storage. Called by the replica loop. */
   public void others(String withoutRoom) {
     if (!withoutRoom.equals(others)) {
       others = withoutRoom;
@@ -115,7 +115,7 @@ public final class DiskMonitor {
     return lacksSnapshot;
   }
 
-  /** Why a command cannot be taken; null if it can. */
+  /** Returns the refusal for a command that there is no space for, or null if it is accepted. */
   public @Nullable Refusal refusalOf(CommandKind kind, byte[] payload, int offset, int bytes) {
     String why = why();
     if (why.isEmpty()) {
@@ -126,7 +126,7 @@ public final class DiskMonitor {
     return small && logHere && !isNone() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
   }
 
-  /** What all that waits is refused with; null while commands are taken. */
+  /** Returns the refusal for waiting commands, or null if there is enough space. */
   public @Nullable Refusal refusal() {
     String why = why();
     return why.isEmpty() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
@@ -144,7 +144,7 @@ public final class DiskMonitor {
     }
   }
 
-  /** What an operator should know; empty if nothing. */
+  /** Returns the current disk or snapshot problem, or an empty string. */
   public String health() {
     if (!isEnough()) {
       return room.text();

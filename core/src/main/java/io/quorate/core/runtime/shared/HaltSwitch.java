@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Stops all parts of one replica for good; the first reason stays. Safe for several threads. */
+/** Permanently stops all components of one replica, and keeps the first reason. Thread-safe. */
 public final class HaltSwitch {
   /**
-   * Why nothing runs any more.
+   * The reason for stopping.
    *
-   * @param aside whether the process is to stay, for operators to ask it
+   * @param aside whether the process keeps running to answer status requests
    */
   private record Stop(String reason, boolean aside) {}
 
@@ -24,16 +24,16 @@ public final class HaltSwitch {
   private final BiConsumer<Role, String> ended;
 
   /**
-   * Of a replica that runs.
+   * Creates the switch of a running replica.
    *
-   * @param ended is told once what the replica is from then on, and why
+   * @param ended called once with the final role and the reason
    */
   public HaltSwitch(Observer observer, BiConsumer<Role, String> ended) {
     this.observer = observer;
     this.ended = ended;
   }
 
-  /** Null while the replica runs. */
+  /** Returns the reason for stopping, or null while the replica runs. */
   public @Nullable String reason() {
     Stop stopped = stop.get();
     return stopped == null ? null : stopped.reason;
@@ -43,13 +43,13 @@ public final class HaltSwitch {
     return stop.get() != null;
   }
 
-  /** Whether it stopped because it must take no part, rather than by a fault. */
+  /** Returns true if the replica was excluded from its group, rather than halted by a fault. */
   public boolean aside() {
     Stop stopped = stop.get();
     return stopped != null && stopped.aside;
   }
 
-  /** What callers are told; only once halted. */
+  /** Returns the error message for callers. Valid only once halted. */
   public String sentence() {
     return (aside() ? "the replica takes no part in its group: " : "the replica halted: ")
         + reason();
@@ -67,7 +67,7 @@ public final class HaltSwitch {
     }
   }
 
-  /** Stops all parts, but for the answers to operators. */
+  /** Excludes the replica from its group. It stops everything except status reports. */
   public void standAside(String why) {
     if (stop.compareAndSet(null, new Stop(why, true))) {
       ended.accept(Role.RECOVERING, why);
@@ -75,7 +75,7 @@ public final class HaltSwitch {
     }
   }
 
-  /** Stops all parts because the owner wants it; nothing to report. */
+  /** Stops the replica for a normal shutdown, without notifying the observer. */
   public void close() {
     stop.compareAndSet(null, new Stop("closed", false));
   }

@@ -3,17 +3,17 @@
 package io.quorate.core.runtime.shared;
 
 /**
- * How late it is in the log, about: the time of the last entry that was applied, and what has
- * passed since that was noticed. Confined to one loop, which looks in each turn.
+ * Estimates consensus time as the time of the last applied entry plus the time elapsed since that
+ * entry was observed. Confined to one loop, which must call it in every turn.
  */
 public final class LogTime {
   private long lastNanos = Long.MIN_VALUE;
   private long noticedNanos;
 
   /**
-   * Consensus time now.
+   * Returns the estimated consensus time.
    *
-   * @param appliedNanos consensus time that was reached by applying
+   * @param appliedNanos the consensus time of the applied state
    */
   public long at(long appliedNanos, long monotonicNanos) {
     if (appliedNanos != lastNanos) {

@@ -13,19 +13,22 @@ import org.jctools.queues.atomic.MpscGrowableAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 
 /**
- * What waits for the replica's loop, and how the loop is woken. Any thread may add; the loop takes.
+ * The input queues of the replica loop. Any thread may add to them, and only the loop removes from
+ * them.
  */
 public final class LoopQueue {
-  /** Room of a queue at first: a process may hold a thousand replicas with nothing to do. */
+  /**
+   * The initial queue capacity. It is small because a process may host a thousand idle replicas.
+   */
   private static final int QUEUE_AT_FIRST = 64;
 
-  /** What an operator asks of the protocol. */
+  /** An administrative request for the protocol. */
   public record AdminCall(AdminCommand command, ReplySink sink, long tag) {}
 
-  /** Of other replicas, and the end of their connections behind them. */
+  /** Peer messages and disconnections, in order. */
   public final MessagePassingQueue<Event> messages;
 
-  /** Answers of our own parts: each answers something that the core asked for, so bounded by it. */
+  /** Completions from local components. The core's outstanding requests bound their number. */
   public final MpscUnboundedAtomicArrayQueue<Event> reports =
       new MpscUnboundedAtomicArrayQueue<>(256);
 
@@ -42,7 +45,7 @@ public final class LoopQueue {
     this.metrics = metrics;
   }
 
-  /** A queue for many producers that takes this much, but has room for little until it has to. */
+  /** Returns a multi-producer queue that starts small and grows to the given capacity. */
   private static <T> MessagePassingQueue<T> queueOf(int most) {
     return most <= QUEUE_AT_FIRST
         ? new MpscAtomicArrayQueue<>(most)
@@ -60,46 +63,54 @@ public final class LoopQueue {
     metrics.messagesDropped().increment();
   }
 
-  /** The answer of one of our own parts; never dropped. */
+  /**
+   * Queues a completion from a local component and wakes the loop. Completions are never dropped.
+   */
   public void report(Event event) {
     reports.add(event);
     wake();
   }
 
-  /** As {@link #report}, by a thread that has nothing else to do. */
+  /**
+   * Like {@link #report}, but may run the loop on the calling thread, which should be otherwise
+   * idle.
+   */
   public void reportHere(Event event) {
     reports.add(event);
     wakeHere();
   }
 
-  /** False when too many reads wait. Followed by {@link #wake()}. */
+  /**
+   * Queues a read, or returns false if the queue is full. The caller must then call {@link
+   * #wake()}.
+   */
   public boolean offerRead(ReadCall call) {
     return reads.offer(call);
   }
 
-  /** False when too many requests of operators wait. */
+  /** Queues an administrative request, or returns false if the queue is full. */
   public boolean offerAdmin(AdminCommand command, ReplySink sink, long tag) {
     boolean taken = admins.offer(new AdminCall(command, sink, tag));
     wake();
     return taken;
   }
 
-  /** Asks for a turn. */
+  /** Requests a turn of the replica loop. */
   public void wake() {
     waker.wake();
   }
 
-  /** Gives a turn on the calling thread, unless another one is at it. */
+  /** Runs a turn on the calling thread, unless another thread is running one. */
   public void wakeHere() {
     waker.wakeHere();
   }
 
-  /** Whether the loop waits for progress of the apply loop. By the loop. */
+  /** Sets whether apply progress should wake the replica loop. Called by that loop. */
   public void wantApplied(boolean wanted) {
     wantsApplied = wanted;
   }
 
-  /** Progress of the apply loop: a turn is due only if somebody waits for it. */
+  /** Wakes the replica loop if it is waiting for apply progress. */
   public void onApplied() {
     if (wantsApplied) {
       wake();

@@ -46,7 +46,7 @@ public final class MembershipTracker {
     return latest;
   }
 
-  /** The log says so, committed or not. On the loop. */
+  /** Records the latest configuration, committed or not. Called by the replica loop. */
   public void inForce(Configuration next) {
     members.inForce(next);
     synchronized (this) {
@@ -58,14 +58,17 @@ public final class MembershipTracker {
     connect();
   }
 
-  /** An entry was applied. On the apply loop, which may wait for the disk. */
+  /**
+   * Stores the configuration of an applied entry, if it has one. Called by the apply loop; may
+   * block on disk I/O.
+   */
   public void applied(Entry entry) {
     if (entry.kind() == EntryKind.CONFIGURATION) {
       committed(entry.slot(), entry.body());
     }
   }
 
-  /** A snapshot took the place of entries, of configurations perhaps. */
+  /** Stores the configuration of an installed snapshot, if it has one. */
   public void installed(SnapshotRef snapshot) {
     committed(snapshot.slot(), snapshot.configuration());
   }
@@ -76,10 +79,10 @@ public final class MembershipTracker {
     }
   }
 
-  /** To whom the log says, and to whom it said before as long as the change is not committed. */
+  /** Connects to the members of both the latest and the last committed configuration. */
   private synchronized void connect() {
     if (inForce.members().isEmpty()) {
-      return; // to join a group: it knows only those whom it asks
+      return; // A joining replica knows only the peers that it contacts to join.
     }
     TreeMap<NodeId, Member> wanted = new TreeMap<>();
     members.configuration().members().forEach(member -> wanted.put(member.node(), member));
@@ -87,7 +90,7 @@ public final class MembershipTracker {
     transport.members(List.copyOf(wanted.values()));
   }
 
-  /** Answers who belongs to the group. */
+  /** Answers a membership query. */
   public void answer(ReplySink sink, long tag) {
     Configuration known = members.configuration();
     if (known.members().isEmpty()) {
@@ -101,7 +104,7 @@ public final class MembershipTracker {
     sink.flush();
   }
 
-  /** Why members cannot be changed yet; null if they can. */
+  /** Returns why the membership cannot be changed yet, or null if it can. */
   public @Nullable Refusal refusal() {
     List<NodeId> older = members.olderReleases();
     return older.isEmpty()

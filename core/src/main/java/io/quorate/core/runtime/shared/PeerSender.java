@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers the messages of one turn for each replica, so that they travel together. Confined. */
+/** Batches the messages of one turn by peer. Not thread-safe. */
 public final class PeerSender {
   private final Transport transport;
   private final ConsensusMetrics metrics;

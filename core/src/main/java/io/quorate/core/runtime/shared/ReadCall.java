@@ -8,10 +8,10 @@ import io.quorate.core.port.Gateway.ReplySink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read between arrival and answer.
+ * A pending read.
  *
- * @param query for the state machine
- * @param question instead of the query, if it is about timers and effects
+ * @param query the query for the state machine
+ * @param question replaces the query if the read is about timers and side effects
  */
 public record ReadCall(
     ReadConsistency consistency,
@@ -20,15 +20,16 @@ public record ReadCall(
     ReplySink sink,
     long tag,
     long deadlineNanos) {
-  /** Of reads that stay as fresh as they must be, however late they are answered. */
+  /** The freshness deadline of reads whose confirmation never expires. */
   public static final long EVER = Long.MAX_VALUE;
 
   /**
-   * What a read needs.
+   * The conditions for serving a read.
    *
-   * @param minSlot to be applied before
-   * @param minIndex to be applied before
-   * @param freshUntilNanos monotonic time after which what was proved is older than promised
+   * @param minSlot the slot that must be applied first
+   * @param minIndex the command index that must be applied first
+   * @param freshUntilNanos the monotonic time after which the confirmation exceeds the staleness
+   *     bound
    */
   public record Terms(long minSlot, long minIndex, long freshUntilNanos) {}
 }

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Disk work for replicas that lag: reads old entries and snapshot chunks to be sent, and writes
- * received chunks. Apart from the log writer, so that catching up delays no acknowledgement.
+ * Performs the disk I/O for catch-up: reads old entries and snapshot chunks for peers, and writes
+ * received chunks. It is separate from the log writer, so that catch-up does not delay
+ * acknowledgements.
  */
 public final class LogReader implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
@@ -35,7 +36,7 @@ public final class LogReader implements Actor {
     @Nullable Event serve(Now now);
   }
 
-  // Bounded by the cores: one load and one chunk for each replica at a time.
+  // The core bounds this queue: at most one load and one chunk per peer.
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(64);
   private final LogStore log;
@@ -47,7 +48,7 @@ public final class LogReader implements Actor {
   private final SnapshotServer snapshotServer;
   public final Waker waker;
 
-  /** The answer to a chunk that found no space: the snapshot begins anew, but not at once. */
+  /** The delayed response to a chunk that did not fit on disk. It restarts the transfer. */
   private Event.@Nullable SnapshotReceived postponed;
 
   private long postponedUntilNanos;

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads the whole log now and then, so that damage is found and repaired while other replicas still
- * have what was there. Slowly: nothing else should notice.
+ * Periodically reads the whole log, so that damage is repaired while other replicas still have the
+ * entries. It is throttled to avoid slowing other work.
  */
 public final class LogScrubber implements Actor {
   private static final int BYTES_A_TURN_MAX = 256 << 10;
-  // With the bytes of a turn: about 12 MiB a second.
+  // Together with the size limit per turn, this gives about 12 MiB/s.
   private static final long PAUSE_NANOS = 20_000_000;
 
   private final LogStore log;
@@ -56,7 +56,7 @@ public final class LogScrubber implements Actor {
       return Long.MAX_VALUE;
     }
     if (!started) {
-      started = true; // the start has just read everything
+      started = true; // Startup has just verified the whole log.
       dueNanos = now.monotonicNanos() + everyNanos;
     }
     if (now.monotonicNanos() < dueNanos) {
@@ -89,7 +89,7 @@ public final class LogScrubber implements Actor {
       return;
     }
     if (entries.isEmpty()) {
-      // The log begins later by now, or ends earlier.
+      // The log has been compacted or truncated in the meantime.
       long first = status.get().firstSlot();
       next = first > next ? first : through + 1;
     } else {

@@ -23,20 +23,22 @@ import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 
 /**
- * Makes writes durable: whatever has gathered while the last sync ran shares the next one. Then,
- * and only then, it sends the messages that waited for the write. Rule: Promise only what is
- * durable.
+ * Makes writes durable with group commit: writes that arrive during one sync share the next.
+ * Messages that depend on a write are sent only after its sync. Rule: Promise only what is durable.
  */
 public final class LogWriter implements Actor {
-  /** More in one sync would delay the acknowledgement of the first write in it for little gain. */
+  /**
+   * The size limit per sync. A larger group would delay its first acknowledgement for little gain.
+   */
   private static final long GROUP_BYTES_MAX = 4L << 20;
 
-  /** How soon a write that found no space is tried again. */
+  /** The retry interval while the disk is full. */
   private static final long TRY_AGAIN_NANOS = 500_000_000;
 
   private record Request(DurableWrite write, List<Outgoing> releases) {}
 
-  // Bounded by the cores: they stop proposing and acknowledging while writes are outstanding.
+  // The core bounds this queue by pausing proposals and acknowledgements while writes are
+  // outstanding.
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(256);
   private final LogStore store;
@@ -49,7 +51,7 @@ public final class LogWriter implements Actor {
   private final Clock clock;
   public final Waker waker = new Waker();
 
-  // What is written next; stays while there is no space for it.
+  // The next group to write. It is kept for a retry if the disk is full.
   private final List<DurableWrite> group = new ArrayList<>();
   private long bytes;
   private long token;
@@ -116,7 +118,7 @@ public final class LogWriter implements Actor {
     if (queue.isEmpty()) {
       loop.reportHere(new Event.Persisted(token));
     } else {
-      loop.report(new Event.Persisted(token)); // the disk must not wait for what comes of it
+      loop.report(new Event.Persisted(token)); // An inline turn would delay the next write.
     }
     return queue.isEmpty() ? disk.nextLookNanos() : now.monotonicNanos();
   }
@@ -129,10 +131,10 @@ public final class LogWriter implements Actor {
 
   private void tellRoom() {
     loop.report(new Event.Room(disk.isEnough()));
-    apply.wake(); // a snapshot may make room
+    apply.wake(); // A snapshot may free space.
   }
 
-  /** Takes what waits, up to a group's worth. */
+  /** Moves queued writes into the next group, up to the size limit. */
   private void takeGroup() {
     bytes = 0;
     repaired = 0;

@@ -11,16 +11,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which snapshots are on their way to other replicas or to clients and must not be pruned under
- * them. Without this, a transfer that takes longer than the time between two snapshots would start
- * over for ever.
+ * Protects snapshots from pruning while they are sent to peers or clients. Without this, a transfer
+ * that takes longer than the snapshot interval would restart forever.
  *
- * <p>At most one lease for each receiver. It is renewed only by asking for another place than the
- * last one, so that a receiver which makes no progress pins nothing for longer than {@link
- * #LEASE_NANOS}. Safe for several threads.
+ * <p>Each receiver has at most one lease. A peer renews it only by requesting a different chunk, so
+ * a stalled peer pins a snapshot for at most {@link #LEASE_NANOS}. A client renews it with every
+ * request. Thread-safe.
  */
 public final class SnapshotLeases {
-  /** How long one chunk may take to arrive and be acknowledged before its snapshot may go. */
+  /** How long a snapshot stays pinned while one chunk is sent and acknowledged. */
   static final long LEASE_NANOS = 60_000_000_000L;
 
   private record Lease(SnapshotRef snapshot, long offset, long untilNanos) {}
@@ -28,7 +27,7 @@ public final class SnapshotLeases {
   private final Map<NodeId, Lease> leases = new TreeMap<>();
   private final Map<Long, Lease> loans = new TreeMap<>();
 
-  /** A chunk is about to be read for {@code to}. */
+  /** Pins a snapshot before a chunk is read for peer {@code to}. */
   synchronized void reading(NodeId to, SnapshotRef snapshot, long offset, Now now) {
     Lease last = leases.get(to);
     if (last == null || last.offset != offset || !last.snapshot.equals(snapshot)) {
@@ -36,12 +35,12 @@ public final class SnapshotLeases {
     }
   }
 
-  /** A client asks for a snapshot, or for more of it. */
+  /** Pins a snapshot that a client is downloading. */
   synchronized void lending(long borrower, SnapshotRef snapshot, Now now) {
     loans.put(borrower, new Lease(snapshot, 0, now.monotonicNanos() + LEASE_NANOS));
   }
 
-  /** What must stay, whatever its age. */
+  /** Returns the snapshots that must not be pruned. */
   public synchronized List<SnapshotRef> pinned(Now now) {
     List<SnapshotRef> pinned = new ArrayList<>();
     loans.values().removeIf(loan -> loan.untilNanos <= now.monotonicNanos());

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves snapshots to clients that take backups. Any thread may ask. The log reader answers,
- * because it may wait for the disk.
+ * Serves snapshots to clients that take backups. Any thread may queue a request. The log reader's
+ * thread serves it, because that may block on disk I/O.
  */
 public final class SnapshotServer {
   private static final int WAITING_MAX = 256;
@@ -40,7 +40,7 @@ public final class SnapshotServer {
     this.halt = halt;
   }
 
-  /** Takes a question; answered later. */
+  /** Queues a request, which is answered asynchronously. */
   public void ask(SnapshotLoan.Query query, ReplySink sink, long tag) {
     boolean taken;
     synchronized (this) {
@@ -65,7 +65,7 @@ public final class SnapshotServer {
     return waiting.poll();
   }
 
-  /** Answers one question; returns whether others wait. */
+  /** Serves one request. Returns true if more are waiting. */
   boolean turn(Now now) {
     Asked asked = next();
     if (asked == null) {
@@ -81,7 +81,7 @@ public final class SnapshotServer {
       } else {
         Replies.done(asked.sink, asked.tag, 0, 0, answer);
       }
-    } catch (StorageFault e) { // the replica can do without this snapshot, and has left it out
+    } catch (StorageFault e) { // Not fatal: the store no longer lists this snapshot.
       Replies.refuse(
           asked.sink, asked.tag, Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
     }
@@ -109,7 +109,7 @@ public final class SnapshotServer {
     return snapshots.readChunk(wanted, query.offset(), most);
   }
 
-  /** Answers whoever waits; once the replica is halted. */
+  /** Rejects all waiting requests after the replica has halted. */
   public void refuseEverything() {
     for (Asked asked = next(); asked != null; asked = next()) {
       Replies.refuse(asked.sink, asked.tag, halt.refusal());
