@@ -35,29 +35,29 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of one group on one replica: session table, timers, effects and the user's
- * state machine, moved forward by committed entries alone. Same entries, same state, whatever the
- * replica.
+ * Applies committed entries to the replicated state: the session table, timers, side effects and
+ * the user's state machine. The same entries produce the same state on every replica.
  *
- * <p>Confined to one thread at a time, and synchronous; only a {@link Capture} is used beside it.
- * What is applied was made durable before, by the log; nothing here is written to disk.
+ * <p>This class is synchronous and confined to one thread at a time. Only a {@link Capture} may be
+ * used concurrently. It writes nothing to disk, because the log has already made the entries
+ * durable.
  *
- * <p>Invariants: the entry at {@link #appliedSlot()} has H = {@link #appliedHash()}; {@link
- * #appliedIndex()} counts the records of all entries up to it, refused ones included, and jumps
- * where the group was recovered ({@link Numbering}).
+ * <p>Invariants: the entry at {@link #appliedSlot()} has the hash {@link #appliedHash()}; {@link
+ * #appliedIndex()} counts all records up to that entry, including rejected ones, and jumps at a
+ * disaster recovery ({@link Numbering}).
  *
- * <p>After {@link CannotApply}, an {@link InvariantViolation} or a {@link #restore} that failed
- * within the state machine, the state may be half of something: every further call but {@link
- * #restore} throws.
+ * <p>The state may be inconsistent after {@link CannotApply}, an {@link InvariantViolation}, or a
+ * {@link #restore} that fails in the state machine. Applying, querying and capturing then throw
+ * until a restore succeeds.
  */
 public final class Applier {
-  /** What is known of a command that was sent again. */
+  /** The result of looking up a retried command. */
   public enum Repetition {
-    /** It was executed, and its answer of that time was given once more. */
+    /** The command was already executed, and its original response was sent again. */
     ANSWERED,
-    /** Not executed as far as was applied here. */
+    /** The command has not been executed in the entries applied so far. */
     UNKNOWN,
-    /** Only what is in the log can decide. */
+    /** The retry must go through the log. */
     TO_BE_LOGGED
   }
 
@@ -87,12 +87,12 @@ public final class Applier {
    */
   private @Nullable String restoredName;
 
-  /** The state before the first entry of a log. */
+  /** Creates the initial state with the default options. */
   public Applier(GroupId group, StateMachine stateMachine, SessionLimits limits) {
     this(group, stateMachine, limits, ApplyOptions.DEFAULT);
   }
 
-  /** Creates the state before the first entry of a log, with other than the default options. */
+  /** Creates the initial state with the given options. */
   public Applier(
       GroupId group, StateMachine stateMachine, SessionLimits limits, ApplyOptions options) {
     this.autoUpgrade = options.autoUpgrade();
@@ -104,61 +104,63 @@ public final class Applier {
     this.commands = new CommandExecutor(group, calls, limits, events, hasher);
   }
 
-  /** Takes the answers to the commands of one entry, in their order, each exactly once. */
+  /** Receives exactly one response for each command of an entry, in order. */
   public interface Replies {
     /**
-     * The command took effect.
+     * Reports the result of a command.
      *
-     * @param ordinal of the command within the entry, from 0
-     * @param index of the command, of its first execution if this one repeats it
-     * @param epoch of that execution
+     * @param ordinal the position of the command in the entry, starting at 0
+     * @param index the index of the command, or of its first execution if it is a duplicate
+     * @param epoch the epoch of that execution
      */
     void done(int ordinal, long index, long epoch, byte[] result);
 
-    /** The command has no result. */
+    /** Reports that a command has no result. */
     void refused(int ordinal, Refusal why);
   }
 
   /** Observes the session commands that are executed; duplicates are not reported. */
   public interface Witness {
-    /** The state machine gets the command now. */
+    /** Called before the state machine executes a command. */
     void begins(Nonce nonce, long session, long sequence);
 
-    /** It has executed it, or thrown. */
+    /** Called after the state machine returns or throws. */
     void ended(long index, long epoch, boolean failed);
   }
 
-  /** Last slot that the state includes; 0 at first. */
+  /** Returns the last applied slot, initially 0. */
   public long appliedSlot() {
     return appliedSlot;
   }
 
-  /** Epoch of the entry at {@link #appliedSlot()}. */
+  /** Returns the epoch of the entry at {@link #appliedSlot()}. */
   public long appliedEpoch() {
     return appliedEpoch;
   }
 
-  /** H({@link #appliedSlot()}). */
+  /** Returns the chain hash of the entry at {@link #appliedSlot()}. */
   public ChainHash appliedHash() {
     return appliedHash;
   }
 
-  /** Index of the last command that the state includes; 0 at first. */
+  /** Returns the index of the last applied command, initially 0. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** The earliest consensus time that the next entry may carry. */
+  /** Returns the earliest consensus time of the next entry. */
   public long timeFloorNanos() {
     return timeFloorNanos;
   }
 
-  /** Body of the last configuration entry applied; empty if there was none. Do not modify. */
+  /**
+   * Returns the body of the last applied configuration entry, or an empty array. Do not modify it.
+   */
   public byte[] configuration() {
     return configuration;
   }
 
-  /** Timers and effects. To be read, between entries. */
+  /** Returns the timers and side effects, which may be read only between entries. */
   public Outbox outbox() {
     return commands.outbox;
   }
@@ -173,17 +175,17 @@ public final class Applier {
     return commands.sessions;
   }
 
-  /** Commands that were answered without being executed again, since this object was made. */
+  /** Returns how many duplicate commands this instance has answered without executing them. */
   public long deduplicated() {
     return commands.deduplicated;
   }
 
-  /** Commands on which the state machine threw, since this object was made. */
+  /** Returns how many commands have failed in this instance. */
   public long failed() {
     return calls.failed();
   }
 
-  /** Whether the entry applied last asks for a snapshot of the state after it. */
+  /** Returns true if the last applied entry requests a snapshot. */
   public boolean asksForCheckpoint() {
     return commands.checkpoint;
   }
@@ -210,7 +212,7 @@ public final class Applier {
 
   /**
    * Identifies the current call into the state machine: the index of a command, a negative number
-   * for a query, or 0 if there is none. Any thread may ask.
+   * for a query, or 0 if there is none. Thread-safe.
    */
   public long running() {
     return calls.running();
@@ -227,10 +229,10 @@ public final class Applier {
   }
 
   /**
-   * Applies the entry that follows the last one.
+   * Applies the next entry.
    *
-   * @param replies takes the answers; null if nobody waits here
-   * @throws InvariantViolation if the entry is not the next of this log, or not as it was sealed
+   * @param replies receives the responses, or null if no caller is waiting on this replica
+   * @throws InvariantViolation if the entry is out of order or damaged
    * @throws CannotApply if the state machine cannot apply one of the commands
    */
   public void apply(Entry entry, @Nullable Replies replies) {
@@ -267,10 +269,10 @@ public final class Applier {
   }
 
   /**
-   * Answers a command of a session that was sent again, if it was executed already. An execution is
-   * permanent, so this needs no proof of leadership.
+   * Answers a retried session command if it was already executed. An execution is permanent, so
+   * leadership need not be confirmed.
    *
-   * @param timeNanos consensus time, about
+   * @param timeNanos the approximate consensus time
    */
   public Repetition answerAgain(
       long session, long sequence, long timeNanos, ReplySink sink, long tag) {
@@ -279,9 +281,9 @@ public final class Applier {
   }
 
   /**
-   * Asks the state machine.
+   * Queries the state machine.
    *
-   * @throws QueryFailed if it threw
+   * @throws QueryFailed if the state machine throws
    */
   public byte[] query(byte[] query, QueryContext now) {
     ensureWhole();
@@ -289,9 +291,9 @@ public final class Applier {
   }
 
   /**
-   * Captures the current state. As quick as the state machine's own {@link StateMachine#capture}.
+   * Captures the current state. The cost is mainly that of {@link StateMachine#capture}.
    *
-   * @throws StateNotSaved if it threw; harms nothing here
+   * @throws StateNotSaved if the state cannot be captured; the applier remains usable
    */
   public Capture capture() {
     ensureWhole();
@@ -318,12 +320,12 @@ public final class Applier {
   }
 
   /**
-   * Replaces the whole state by a snapshot, reading it to its end. Nothing is changed before header
-   * and sessions are proved.
+   * Replaces the whole state with a snapshot, reading the stream to its end. Nothing changes until
+   * the header and the sessions are verified.
    *
-   * @throws CorruptSnapshot if the content is damaged or is not what {@code ref} promises
+   * @throws CorruptSnapshot if the content is damaged or does not match {@code ref}
    * @throws SnapshotMismatch if it belongs to another group or state machine, or to a newer release
-   * @throws IOException if the stream fails, or the state machine refuses what it wrote
+   * @throws IOException if reading fails, or the state machine cannot restore its state
    */
   public void restore(SnapshotRef ref, InputStream in) throws IOException {
     SnapshotInput snapshot = new SnapshotInput(in);

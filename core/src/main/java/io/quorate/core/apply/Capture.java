@@ -16,8 +16,8 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state at one slot, cut by {@link Applier#capture}; to be written by another thread while
- * further entries are applied. Close it, written or not.
+ * A point-in-time view created by {@link Applier#capture}. Another thread writes it while further
+ * entries are applied. It must be closed even if it is not written.
  */
 public final class Capture implements AutoCloseable, SnapshotStore.Content {
   private final SnapshotHeader header;
@@ -37,7 +37,7 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
     this.outbox = outbox;
   }
 
-  /** Last slot that the state includes. */
+  /** Returns the last slot that the state includes. */
   public long slot() {
     return header.slot();
   }
@@ -47,15 +47,15 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
     return header.lastIndex();
   }
 
-  /** What {@link SnapshotStore#save} wants as a draft: everything but size and sum. */
+  /** Returns the draft for {@link SnapshotStore#save}, which lacks the size and checksum. */
   public SnapshotRef draft(String id) {
     return header.draft(id);
   }
 
   /**
-   * Writes the whole snapshot; once.
+   * Writes the whole snapshot. May be called only once.
    *
-   * @throws StateNotSaved the user's source failed, the replica did not
+   * @throws StateNotSaved if the user's snapshot source fails, which is not fatal to the replica
    */
   @Override
   public void writeTo(OutputStream out) throws IOException {
@@ -81,7 +81,7 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
     StateSection section = new StateSection(snapshot.section(SnapshotSection.STATE));
     try (section) {
       state.writeTo(section);
-    } catch (Throwable e) { // of the user's code, or what it made of a failure of ours
+    } catch (Throwable e) { // User code failed, or wrapped one of our I/O failures.
       IOException ours = section.failure();
       if (ours != null) {
         throw ours;
@@ -90,7 +90,7 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
     }
   }
 
-  /** Frees what the user's view holds. */
+  /** Closes the user's snapshot source. */
   @Override
   public void close() {
     if (!closed) {
@@ -98,7 +98,7 @@ public final class Capture implements AutoCloseable, SnapshotStore.Content {
       try {
         state.close();
       } catch (RuntimeException ofTheUser) {
-        return; // the snapshot is complete, or was given up, whatever it still holds
+        return; // The snapshot is already complete or abandoned.
       }
     }
   }

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The one context of an applier, moved from command to command. */
+/** The context of the current command. An applier reuses one instance for all commands. */
 final class CommandContext implements ApplyContext {
   private static final long A_SECOND = 1_000_000_000;
 
@@ -32,7 +32,7 @@ final class CommandContext implements ApplyContext {
     this.events = events;
   }
 
-  /** The state is another one now. */
+  /** Switches to the outbox of a restored snapshot. */
   void use(Outbox restored) {
     outbox = restored;
   }
@@ -81,7 +81,7 @@ final class CommandContext implements ApplyContext {
     outbox.schedule(origin(), name, nanos(due), command);
   }
 
-  /** Times beyond what nanoseconds can tell are as good as never, or long ago. */
+  /** Converts to nanoseconds since 1970, saturating on overflow. */
   private static long nanos(Instant due) {
     try {
       return Math.addExact(Math.multiplyExact(due.getEpochSecond(), A_SECOND), due.getNano());

@@ -26,27 +26,26 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine that applies every command twice, on the state and on a copy of it that was made
- * through a snapshot, and throws an {@link AssertionError} if results or states differ: in a test
- * the test fails, in a node the replica halts before anybody is told a result.
+ * Checks that a state machine is deterministic. It applies every command both to the state and to a
+ * copy restored from a snapshot, and throws an {@link AssertionError} if the results or states
+ * differ. That fails a test, or halts a replica before it returns the result.
  *
- * <p>Finds what depends on the clock, on chance, on identity or on the order of a hash table, and
- * state that a snapshot does not hold. The identity of an enum constant or a class is the same
- * twice in one JVM; so that the order of a {@code HashMap} with enum keys is found nevertheless,
- * {@link #of} applies some commands a third time, with the state machine's classes {@linkplain
- * FreshClasses loaded anew}. That takes a constructor without parameters, and enums that come from
- * the same jar or folder as the state machine.
+ * <p>The audit detects dependence on the clock, randomness, object identity or hash table order,
+ * and state that is missing from snapshots. Enum constants and classes keep their identity within a
+ * JVM. To detect dependence on the order of a {@code HashMap} with enum keys, {@link #of} therefore
+ * applies some commands a third time with {@linkplain FreshClasses reloaded classes}. This requires
+ * a no-argument constructor, and enums from the same jar or directory as the state machine.
  *
- * <p>Does not find what is the same in all of one JVM and differs between machines: the
- * environment, locale and time zone, the order of {@code Set.of}, and that of a {@code HashMap}
- * whose keys are enums of the JDK or of another library.
+ * <p>The audit does not detect values that are constant within a JVM but differ between machines:
+ * the environment, locale, time zone, the order of {@code Set.of}, and the order of a {@code
+ * HashMap} whose keys are enums from the JDK or another library.
  *
- * <p>Costs three captures and a restore a command, so it is for tests and for small states. Used
- * like the state machine that it stands for, by one thread at a time; what it hands out and reads
- * are the snapshots and digests of that one.
+ * <p>Each command costs three captures and a restore, so use it only for tests and small states.
+ * Like the wrapped state machine, it is used by one thread at a time. Snapshots and digests are
+ * those of the wrapped state machine.
  */
 public final class DeterminismAudit implements StateMachine {
-  /** System property that switches the audit on in a node. */
+  /** The system property that enables the audit in a node. */
   public static final String PROPERTY = "determinism.audit";
 
   private final StateMachine audited;
@@ -55,11 +54,11 @@ public final class DeterminismAudit implements StateMachine {
   private long applied;
 
   /**
-   * Audits a state machine with copies made anew for each command, so that state outside of
-   * snapshots is found, too.
+   * Creates an audit that uses a new copy for each command, which also detects state missing from
+   * snapshots.
    *
-   * @param audited whose results and state count
-   * @param copies makes empty state machines of the same kind
+   * @param audited the state machine whose results and state are used
+   * @param copies creates empty state machines of the same type
    */
   public DeterminismAudit(StateMachine audited, Supplier<? extends StateMachine> copies) {
     this(audited, copies, false);
@@ -72,26 +71,26 @@ public final class DeterminismAudit implements StateMachine {
     this.anew = anew;
   }
 
-  /** Audits state machines that this makes. */
+  /** Returns an audit of a state machine created by the supplier. */
   public static DeterminismAudit of(Supplier<? extends StateMachine> kind) {
     return new DeterminismAudit(kind.get(), kind, true);
   }
 
   /**
-   * Audits a state machine of which there is only one: it is put back before it applies the command
-   * again, and goes on with the second outcome. Weaker than {@link #of}, as fields that {@link
-   * StateMachine#restore} forgets to replace are not noticed.
+   * Returns an audit that needs only one instance. It restores the previous state, applies the
+   * command again, and continues from the second run's state. This is weaker than {@link #of},
+   * because it can miss fields that {@link StateMachine#restore} does not replace.
    */
   public static DeterminismAudit inPlace(StateMachine only) {
     return new DeterminismAudit(only, () -> only);
   }
 
-  /** The state machine itself, audited in place if {@link #PROPERTY} says so. */
+  /** Returns the state machine, wrapped in an in-place audit if {@link #PROPERTY} is true. */
   public static StateMachine ifAskedFor(StateMachine machine) {
     return Boolean.getBoolean(PROPERTY) ? inPlace(machine) : machine;
   }
 
-  /** The state machine whose results and state count. */
+  /** Returns the wrapped state machine. */
   public StateMachine audited() {
     return audited;
   }
@@ -154,7 +153,8 @@ public final class DeterminismAudit implements StateMachine {
     repeat(copies.get(), before, command, replayed, first, after, digest);
     applied++;
     if (anew && Long.bitCount(applied) == 1) {
-      // Two orders of few keys may agree by chance, so one time is not enough; each takes a while.
+      // With few keys, two iteration orders may happen to match, so check repeatedly. Reloading is
+      // slow, so do it only at powers of two.
       StateMachine other = FreshClasses.another(audited);
       if (other != null) {
         repeat(other, before, command, replayed, first, after, digest);
@@ -183,7 +183,7 @@ public final class DeterminismAudit implements StateMachine {
     compare("digest", digest, digestOf(copy), context);
   }
 
-  /** As replicas compare them: nothing if none is offered. */
+  /** Returns a copy of the digest, or an empty array if the state machine has none. */
   private static byte[] digestOf(StateMachine machine) {
     byte[] digest = machine.digest();
     return digest == null ? new byte[0] : digest.clone();
@@ -219,7 +219,7 @@ public final class DeterminismAudit implements StateMachine {
     audited.restore(in, version);
   }
 
-  /** What applying came to: a result, or an exception, which is a result too. */
+  /** The result of a command, or the exception that it threw. */
   private record Outcome(byte[] result, @Nullable RuntimeException thrown) {
     byte[] comparableTo(Outcome other) {
       if (thrown == null) {
@@ -282,20 +282,20 @@ public final class DeterminismAudit implements StateMachine {
     return from >= to ? "nothing" : HexFormat.of().formatHex(bytes, from, to);
   }
 
-  /** The same context for both times: the second one draws the same numbers again. */
+  /** A context that behaves the same in every run of a command, including its random numbers. */
   private static final class Replayed implements ApplyContext {
     private final ApplyContext context;
     private @Nullable SeededRandom seeded;
     private @Nullable Recording recording;
     private @Nullable RandomGenerator current;
 
-    /** Timers, effects and events asked for, and the answers; by this run, and by the first. */
+    /** The timer, side effect and event requests of the current run. */
     private List<String> requests = new ArrayList<>();
 
     private @Nullable List<String> first;
     private final List<Boolean> cancelled = new ArrayList<>();
 
-    /** Requests that were refused, by their ordinals. */
+    /** The exceptions of rejected requests, by ordinal. */
     private final Map<Integer, RuntimeException> refused = new TreeMap<>();
 
     Replayed(ApplyContext context) {
@@ -318,7 +318,7 @@ public final class DeterminismAudit implements StateMachine {
       return String.join("\n", Objects.requireNonNull(first)).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Notes a request, and passes it on if this is the first run; later ones end alike. */
+    /** Records a request. The first run forwards it, and later runs get the same outcome. */
     private void ask(String request, Runnable passOn) {
       int ordinal = requests.size();
       requests.add(request);
@@ -390,7 +390,9 @@ public final class DeterminismAudit implements StateMachine {
       return drawing;
     }
 
-    /** A replica's generator is copied: an audited replica must draw what the others draw. */
+    /**
+     * Copies a replica's generator, so that audited and unaudited replicas get the same numbers.
+     */
     private RandomGenerator begin() {
       if (seeded == null && recording == null) {
         if (context.random() instanceof SeededRandom original) {
@@ -403,7 +405,9 @@ public final class DeterminismAudit implements StateMachine {
     }
   }
 
-  /** Numbers of a generator that cannot be copied, as given to a test's own context. */
+  /**
+   * Records and replays a generator that cannot be copied, such as one from a test's own context.
+   */
   private static final class Recording {
     private final RandomGenerator source;
     private final List<Long> drawn = new ArrayList<>();

@@ -11,10 +11,9 @@ import java.security.ProtectionDomain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the classes of a state machine a second time, as another JVM would: with other enum
- * constants, which have other identities, and with static fields as they are at first. Only what
- * comes from the same jar or folder as the state machine; all else is shared with the first ones,
- * the API above all.
+ * Reloads a state machine's classes to imitate another JVM: enum constants get new identities, and
+ * static fields are reinitialized. Only classes from the state machine's jar or directory are
+ * reloaded. All others, including the Quorate API, are shared.
  */
 final class FreshClasses extends ClassLoader {
   private static final String API = "io.quorate.api.";
@@ -29,9 +28,9 @@ final class FreshClasses extends ClassLoader {
   }
 
   /**
-   * An empty state machine of the same kind, of classes of its own.
+   * Creates an empty state machine from reloaded classes.
    *
-   * @return null if it has no constructor without parameters, or its classes cannot be read
+   * @return null if it has no no-argument constructor, or its classes cannot be read
    */
   static @Nullable StateMachine another(StateMachine machine) {
     Class<?> kind = machine.getClass();

@@ -4,7 +4,7 @@ package io.quorate.core.apply;
 
 import io.quorate.core.protocol.Refusal;
 
-/** The state machine threw on a query: the caller's business, not the replica's. */
+/** Thrown if the state machine fails on a query. It affects only the caller, not the replica. */
 public final class QueryFailed extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class QueryFailed extends RuntimeException {
     this.refusal = refusal;
   }
 
-  /** What to answer. */
+  /** Returns the response for the caller. */
   public Refusal refusal() {
     return refusal;
   }

@@ -23,7 +23,7 @@ import java.io.InputStream;
 final class SavedParts {
   private SavedParts() {}
 
-  /** Refuses the snapshot of another group or state machine, or of a newer version of it. */
+  /** Rejects a snapshot from another group, another state machine or a newer version. */
   static void verifyOwner(SnapshotHeader header, GroupId group, StateMachine stateMachine)
       throws SnapshotMismatch {
     if (!header.group().equals(group)) {
@@ -85,7 +85,7 @@ final class SavedParts {
     return format;
   }
 
-  /** Timers and effects; those of a snapshot that has none are none. */
+  /** Reads the timers and side effects, or returns an empty outbox if the snapshot has none. */
   static Outbox outbox(SnapshotInput snapshot) throws IOException {
     if (!snapshot.hasOutbox()) {
       return new Outbox();

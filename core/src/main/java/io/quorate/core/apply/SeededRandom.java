@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.random.RandomGenerator;
 
 /**
- * xoshiro256++ with a fixed way from seed to numbers, written out here because replicas on
- * different JDKs must draw the same. The inherited Gaussian and exponential numbers are the JDK's.
+ * A xoshiro256++ generator. It is implemented here because replicas on different JDKs must get the
+ * same numbers. The Gaussian and exponential methods are inherited from the JDK.
  */
 public final class SeededRandom implements RandomGenerator {
   private long s0;
@@ -24,7 +24,7 @@ public final class SeededRandom implements RandomGenerator {
     s3 = mix(state + 0x9E3779B97F4A7C15L);
   }
 
-  /** What {@link #of} wants to know of a group: FNV-1a of its name. */
+  /** Returns a group's seed for {@link #of}, which is the FNV-1a hash of its name. */
   static long seedOf(GroupId group) {
     long hash = 0xCBF29CE484222325L;
     for (byte b : group.value().getBytes(StandardCharsets.UTF_8)) {
@@ -33,17 +33,17 @@ public final class SeededRandom implements RandomGenerator {
     return hash;
   }
 
-  /** The generator that the command with this index is given in this group. */
+  /** Returns the generator for the command with this index in this group. */
   public static SeededRandom of(GroupId group, long index) {
     return of(seedOf(group), index);
   }
 
-  /** The generator of one command. */
+  /** Returns the generator for a command, given its group's seed. */
   static SeededRandom of(long groupSeed, long index) {
     return new SeededRandom(mix(groupSeed ^ mix(index)));
   }
 
-  /** A generator that will draw what this one would have drawn. */
+  /** Returns an independent generator with the same state. */
   SeededRandom copy() {
     SeededRandom copy = new SeededRandom(0);
     copy.s0 = s0;
@@ -86,7 +86,7 @@ public final class SeededRandom implements RandomGenerator {
     if (bound <= 0) {
       throw new IllegalArgumentException("bound must be positive, was " + bound);
     }
-    // Draws above the last multiple of the bound would favour small numbers.
+    // Reject values above the last multiple of the bound to avoid modulo bias.
     long draw = nextLong() >>> 1;
     long result = draw % bound;
     while (draw - result + (bound - 1) < 0) {

@@ -2,7 +2,10 @@
 
 package io.quorate.core.apply;
 
-/** The state machine could not be captured or written: there is no snapshot, and no harm. */
+/**
+ * Thrown if the state cannot be captured or written. No snapshot is created, and the replica
+ * continues.
+ */
 public final class StateNotSaved extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Where a state machine writes; remembers what went wrong below, and so was not its fault. */
+/**
+ * The stream to which a state machine writes its snapshot. It records failures of the underlying
+ * stream, to distinguish them from failures in user code.
+ */
 final class StateSection extends OutputStream {
-  /** Something that is done below. */
+  /** An operation on the underlying stream. */
   private interface Work {
     void run() throws IOException;
   }
@@ -20,7 +23,7 @@ final class StateSection extends OutputStream {
     this.below = below;
   }
 
-  /** What could not be written or closed; null if all was. */
+  /** Returns the last failure of the underlying stream, or null. */
   @Nullable IOException failure() {
     return failure;
   }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: From committed entries to state and answers: order and integrity checks, sessions, the
- * user's state machine, and the cut of a snapshot.
+ * Internal: Applies committed entries. It checks their order and integrity, deduplicates session
+ * commands, calls the user's state machine and captures snapshots.
  *
  * <p>Starting points: {@link io.quorate.core.apply.Applier}; {@link io.quorate.core.apply.Capture}
  * for snapshots.

@@ -4,10 +4,7 @@ package io.quorate.core.batch;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Bound on what a replica has promised to answer: bytes of commands between admission and answer.
- * Safe for several threads.
- */
+/** Limits the total size of commands that are admitted but not yet answered. Thread-safe. */
 public final class Admission {
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
@@ -17,7 +14,10 @@ public final class Admission {
     this.bytesMax = bytesMax;
   }
 
-  /** Takes room, or refuses. A single command larger than the bound is admitted when alone. */
+  /**
+   * Reserves bytes, or returns false if that would exceed the limit. An oversized command is
+   * admitted if nothing else is in flight.
+   */
   public boolean tryAdmit(long commandBytes) {
     long taken = bytes.addAndGet(commandBytes);
     if (taken > bytesMax && taken != commandBytes) {
@@ -27,17 +27,17 @@ public final class Admission {
     return true;
   }
 
-  /** Gives room back; exactly once for everything admitted. */
+  /** Releases reserved bytes. Must be called exactly once for all admitted bytes. */
   public void release(long commandBytes) {
     bytes.addAndGet(-commandBytes);
   }
 
-  /** Bytes admitted and not yet answered. */
+  /** Returns the number of reserved bytes. */
   public long bytes() {
     return bytes.get();
   }
 
-  /** The bound. */
+  /** Returns the limit. */
   public long bytesMax() {
     return bytesMax;
   }

@@ -3,15 +3,15 @@
 package io.quorate.core.batch;
 
 /**
- * Which commands of which sessions were admitted here of late, so that one that is sent again can
- * be told from a new one before it is logged. A hint, not a promise: it forgets sessions at will,
- * and what it does not know is logged and told apart at apply, where alone it counts.
+ * Remembers recently admitted session commands, to detect retries before they are logged. This is
+ * only an optimization: it may forget any session, and the applier performs the authoritative
+ * deduplication.
  *
- * <p>A dense range of sequence numbers for each session, in a direct-mapped table: a few
- * nanoseconds a command. The table begins small, for groups that have few callers, and doubles when
- * two sessions want the same row, up to {@link #ROWS_MAX}. Not safe for several threads.
+ * <p>A direct-mapped table holds one contiguous range of sequence numbers per session, so a lookup
+ * takes a few nanoseconds. The table starts small, for groups with few clients, and doubles on a
+ * collision up to {@link #ROWS_MAX}. Not thread-safe.
  *
- * <p>Invariant: a number within a valid row's range was admitted since the last {@link #forget}.
+ * <p>Invariant: every number in a valid row's range was admitted since the last {@link #forget}.
  */
 final class AdmittedSequences {
   static final int ROWS_MAX = 4096;
@@ -25,7 +25,7 @@ final class AdmittedSequences {
   private long[] rows = new long[ROWS_AT_FIRST * STRIDE];
   private long generation = 1;
 
-  /** Notes an admission; false if the same command was admitted before. */
+  /** Records an admission. Returns false if the command is a known duplicate. */
   boolean admit(long session, long sequence) {
     int row = rowOf(session);
     while (rows[row + SESSION] != session
@@ -52,22 +52,24 @@ final class AdmittedSequences {
     return true;
   }
 
-  /** What was admitted so far may not be on its way any more. */
+  /** Invalidates all rows, because admitted commands may no longer be in flight. */
   void forget() {
     generation++;
   }
 
-  /** Changes with every {@link #forget}. */
+  /** Returns a counter that every {@link #forget} increments. */
   long generation() {
     return generation;
   }
 
-  /** Rows of the table. */
+  /** Returns the number of rows. */
   int rows() {
     return rows.length / STRIDE;
   }
 
-  /** Each row has two places in the larger table, so that none displaces another. */
+  /**
+   * Doubles the table. Each old row maps to its own pair of new rows, so there are no collisions.
+   */
   private void grow() {
     long[] old = rows;
     rows = new long[old.length * 2];

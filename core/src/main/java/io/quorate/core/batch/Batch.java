@@ -15,8 +15,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admitted commands and, beside them, who waits for their answers: two arrays, no object for each
- * command. Used by one thread at a time.
+ * A batch of admitted commands with their reply sinks and tags. Parallel arrays avoid an allocation
+ * per command. Not thread-safe.
  */
 public final class Batch implements Proposal {
   private final Slab.Writer slab;
@@ -53,17 +53,17 @@ public final class Batch implements Proposal {
     slab.append(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes);
   }
 
-  /** When its first command came, by the replica's monotonic clock. */
+  /** Returns the monotonic time at which the first command arrived. */
   public long openedNanos() {
     return openedNanos;
   }
 
-  /** The protocol takes it now. */
+  /** Records the time at which the batch is proposed. */
   public void propose(long nowNanos) {
     proposedNanos = nowNanos;
   }
 
-  /** When the protocol took it, by the same clock. */
+  /** Returns the monotonic time at which the batch was proposed. */
   public long proposedNanos() {
     return proposedNanos;
   }
@@ -86,22 +86,22 @@ public final class Batch implements Proposal {
         slab.frame(), EntryKind.COMMANDS, slot, epoch, firstIndex, count(), timeNanos, parent);
   }
 
-  /** Who waits for the answer to the command at {@code ordinal}; null: nobody does. */
+  /** Returns the sink of the command at {@code ordinal}, or null if no caller is waiting. */
   public @Nullable ReplySink sink(int ordinal) {
     return sinks[ordinal];
   }
 
-  /** Tag of the command at {@code ordinal}. */
+  /** Returns the tag of the command at {@code ordinal}. */
   public long tag(int ordinal) {
     return tags[ordinal];
   }
 
-  /** Answers all commands alike. */
+  /** Sends the refusal to all callers. */
   public void refuseAll(Refusal why) {
     refuseFrom(0, why);
   }
 
-  /** Gives the same answer to all commands from an ordinal on. */
+  /** Sends the refusal to the callers of all commands starting at ordinal {@code first}. */
   public void refuseFrom(int first, Refusal why) {
     ReplySink last = null;
     for (int ordinal = first; ordinal < count(); ordinal++) {

@@ -11,15 +11,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers commands of all callers into slabs. There is no waiting time: while the protocol's
- * pipeline is full the open batch grows, and whatever is there goes when there is room again.
+ * Collects the commands of all callers into batches. There is no linger time: the open batch grows
+ * while the protocol's pipeline is full, and is proposed as soon as there is capacity.
  *
- * <p>Any thread appends, the replica's loop cuts. Guarded by its own monitor, held for the copy of
- * one command at most.
+ * <p>Any thread may append, and the replica loop removes batches. The lock is held for at most the
+ * time needed to copy one command.
  *
- * <p>A command comes as arguments, though they are many: an object that holds them would be
- * allocated for each command, 48 bytes, since the compiler does not inline all the way from the
- * caller to the slab ({@code SlabBenchmark.append} with {@code -prof gc} shows it).
+ * <p>A command is passed as separate arguments because a parameter object would allocate 48 bytes
+ * per command. The JIT compiler does not inline the whole path from the caller to the slab; see
+ * {@code SlabBenchmark.append} with {@code -prof gc}.
  */
 public final class Batcher {
   private final Admission admission;
@@ -114,10 +114,10 @@ public final class Batcher {
   }
 
   /**
-   * Adds one admitted command of a session, unless it is known to have been added before.
+   * Adds an admitted session command, unless it is a known duplicate.
    *
-   * @return 0 if it was added; otherwise the {@link #admittedGeneration} in which it had been added
-   *     before: it is on its way or was applied as long as that does not change
+   * @return 0 if it was added, otherwise the current {@link #admittedGeneration}; while that is
+   *     unchanged, the original is in flight or has been applied
    */
   public synchronized long appendUnlessRepeated(
       long session,
@@ -145,19 +145,19 @@ public final class Batcher {
   }
 
   /**
-   * Something that was added did not or may not take effect: commands that are sent again are to be
-   * logged again.
+   * Resets duplicate detection, so that retries are logged again. Call this if an added command may
+   * not take effect.
    */
   public synchronized void forgetAdmitted() {
     admitted.forget();
   }
 
-  /** Changes with every {@link #forgetAdmitted}. */
+  /** Returns a counter that every {@link #forgetAdmitted} increments. */
   public synchronized long admittedGeneration() {
     return admitted.generation();
   }
 
-  /** Takes the oldest batch, full or not; null when there is nothing. */
+  /** Removes the oldest batch, full or not, or returns null if there is none. */
   public synchronized @Nullable Batch cut() {
     Batch batch = full.poll();
     if (batch == null) {
@@ -166,7 +166,7 @@ public final class Batcher {
     }
     if (batch != null) {
       commands -= batch.count();
-      // The next batch is likely to be of a similar size: no regrowing under steady load.
+      // Size the next batch like this one, to avoid resizing under steady load.
       int bytes = Math.max(batch.sizeBytes() + batch.sizeBytes() / 4, 1024);
       int count = Math.max(batch.count() + batch.count() / 4, 4);
       expectedBytes = Math.min(bytes, batchBytesMax);
@@ -175,12 +175,12 @@ public final class Batcher {
     return batch;
   }
 
-  /** Whether a batch waits that is as large as it may be. */
+  /** Returns true if a full batch is waiting. */
   public synchronized boolean hasFull() {
     return !full.isEmpty();
   }
 
-  /** How many commands wait. */
+  /** Returns the number of waiting commands. */
   public synchronized int commands() {
     return commands;
   }

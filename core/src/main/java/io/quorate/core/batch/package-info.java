@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: From many callers to one slab: admission limits and natural batching.
+ * Internal: Admission control and batching of commands.
  *
  * <p>Starting point: {@link io.quorate.core.batch.Batcher}.
  */

@@ -5,41 +5,41 @@ package io.quorate.core.check;
 import java.util.Locale;
 
 /**
- * Assertions that are never switched off. For what cannot happen unless this program is wrong; what
- * a peer, a disk or a user may legally do is answered, not asserted.
+ * Assertions that are always enabled. A failure halts the replica, so use them only to detect bugs.
+ * Anything that a peer, disk or user can legitimately cause must be handled instead.
  */
 public final class Check {
   private Check() {}
 
-  /** Halts the replica unless {@code holds}. */
+  /** Throws {@link InvariantViolation} if the condition is false. */
   public static void that(boolean holds, String message) {
     if (!holds) {
       throw new InvariantViolation(message);
     }
   }
 
-  /** Halts the replica unless {@code holds}; formats nothing while it does. */
+  /** Checks an invariant, and formats the message only on failure. */
   public static void that(boolean holds, String format, long a) {
     if (!holds) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a));
     }
   }
 
-  /** Halts the replica unless {@code holds}; formats nothing while it does. */
+  /** Checks an invariant, and formats the message only on failure. */
   public static void that(boolean holds, String format, long a, long b) {
     if (!holds) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a, b));
     }
   }
 
-  /** Halts the replica unless {@code holds}; formats nothing while it does. */
+  /** Checks an invariant, and formats the message only on failure. */
   public static void that(boolean holds, String format, long a, long b, long c) {
     if (!holds) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a, b, c));
     }
   }
 
-  /** Halts the replica unless {@code holds}; formats nothing while it does. */
+  /** Checks an invariant, and formats the message only on failure. */
   public static void that(boolean holds, String format, Object a, Object b) {
     if (!holds) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a, b));

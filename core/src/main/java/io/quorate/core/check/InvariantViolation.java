@@ -2,11 +2,11 @@
 
 package io.quorate.core.check;
 
-/** A bug, or a fault outside of the model: the replica that meets it halts, loudly. */
+/** Indicates a bug, or a fault outside the failure model. The replica reports it and halts. */
 public final class InvariantViolation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Names what does not hold. */
+  /** Creates an exception whose message describes the violation. */
   public InvariantViolation(String message) {
     super(message);
   }

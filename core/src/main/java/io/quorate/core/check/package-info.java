@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Invariants that stay on in production.
+ * Internal: Invariant checks that stay enabled in production, and validation of settings.
  *
  * <p>Starting point: {@link io.quorate.core.check.Check}.
  */

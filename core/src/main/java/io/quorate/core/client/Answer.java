@@ -17,16 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller holds of a call. The threads of replicas, connections and timers only leave the
- * answer here: the callbacks of the caller may sleep, or wait for other answers, and run on an
- * executor.
+ * The future returned to a caller. Replica, connection and timer threads only store the result. The
+ * caller's callbacks run on an executor, so they may block or wait for other results.
  *
- * <p>A thread that waits in {@link #join} or {@link #get} takes the answer itself, so that it is
- * woken without the detour. Who leaves the answer looks afterwards whether somebody waits; who
- * waits says so before, and looks at its end whether the answer is there: one of the two sees the
- * other.
+ * <p>A thread blocked in {@link #join} or {@link #get} completes the future itself, which avoids
+ * the handoff to the executor. The producer stores the result and then reads {@code waiting}. A
+ * waiter increments {@code waiting} first, and checks for a result after decrementing it. At least
+ * one of them sees the other's write.
  *
- * @param <T> what a good answer holds
+ * @param <T> the result type
  */
 public final class Answer<T> extends CompletableFuture<T> {
   private static final VarHandle WAITING;
@@ -43,29 +42,30 @@ public final class Answer<T> extends CompletableFuture<T> {
   private final @Nullable Consumer<T> unclaimed;
 
   /**
-   * The answer until it is taken; cancelled when the caller ended the future. Null if those who
-   * answer run the callbacks themselves.
+   * Holds the result until it is delivered. It is cancelled if the caller completes this future,
+   * and is null if callbacks run on the producer's thread.
    */
   private final @Nullable CompletableFuture<T> left;
 
-  @SuppressWarnings("UnusedVariable") // by WAITING
+  @SuppressWarnings("UnusedVariable") // Accessed through WAITING.
   private volatile int waiting;
 
   private volatile boolean linked;
 
   /**
-   * A future without an answer.
+   * Creates an incomplete future.
    *
-   * @param callbacks runs what hangs on it, unless it is {@link ClientOptions#DIRECT}
+   * @param callbacks runs dependent actions, unless it is {@link ClientOptions#DIRECT}
    */
   public Answer(Executor callbacks) {
     this(callbacks, null);
   }
 
   /**
-   * With a use for answers that come when the caller has ended the future.
+   * Creates an incomplete future with a handler for late results.
    *
-   * @param unclaimed gets them, once or twice
+   * @param unclaimed receives a result that arrives after the future was cancelled or otherwise
+   *     completed; it may be called twice
    */
   Answer(Executor callbacks, @Nullable Consumer<T> unclaimed) {
     this.callbacks = callbacks;
@@ -73,7 +73,7 @@ public final class Answer<T> extends CompletableFuture<T> {
     this.left = callbacks.equals(ClientOptions.DIRECT) ? null : new CompletableFuture<>();
   }
 
-  /** Ends the call with its result, unless it has ended. */
+  /** Completes the call with a result, unless it is already complete. */
   public void done(T result) {
     if (left == null) {
       claim(result);
@@ -84,7 +84,7 @@ public final class Answer<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Ends the call without a result, unless it has ended. */
+  /** Fails the call, unless it is already complete. */
   public void failed(Throwable why) {
     if (left == null) {
       completeExceptionally(why);
@@ -94,13 +94,14 @@ public final class Answer<T> extends CompletableFuture<T> {
   }
 
   /**
-   * Tells of the answer on the thread that brings it, whatever the caller does with this future.
+   * Registers an internal listener that runs on the producer's thread, bypassing the callback
+   * executor.
    */
   void whenLeft(BiConsumer<? super T, ? super Throwable> told) {
     CompletableFuture<T> unused = (left == null ? this : left).whenComplete(told);
   }
 
-  /** Whether there is nothing to wait for: the call was answered, or the caller gave it up. */
+  /** Returns true if the call has an outcome or the caller has abandoned it. */
   boolean isOver() {
     return isDone() || (left != null && left.isDone());
   }
@@ -116,7 +117,7 @@ public final class Answer<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Gives the answer that was left to all who wait for it; twice is harmless. */
+  /** Completes this future with the stored outcome. Idempotent. */
   private void take() {
     if (left != null) {
       switch (left.state()) {
@@ -145,7 +146,7 @@ public final class Answer<T> extends CompletableFuture<T> {
   }
 
   private void endWait(CompletableFuture<T> answer) {
-    take(); // before it says that it waits no more, or the executor is troubled for nothing
+    take(); // Before the decrement, to avoid a needless executor task.
     WAITING.getAndAdd(this, -1);
     if (answer.isDone() && !isDone()) {
       take();
@@ -159,7 +160,7 @@ public final class Answer<T> extends CompletableFuture<T> {
       try {
         T unused = beginWait(answer).join();
       } catch (CompletionException | CancellationException e) {
-        // said below, in the same words
+        // The superclass call below throws the same exception.
       } finally {
         endWait(answer);
       }
@@ -174,7 +175,7 @@ public final class Answer<T> extends CompletableFuture<T> {
       try {
         T unused = beginWait(answer).get();
       } catch (ExecutionException | CancellationException e) {
-        // said below, in the same words
+        // The superclass call below throws the same exception.
       } finally {
         endWait(answer);
       }
@@ -193,7 +194,7 @@ public final class Answer<T> extends CompletableFuture<T> {
       try {
         T unused = beginWait(answer).get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
-        // said below, in the same words
+        // The superclass call below throws the same exception.
       } finally {
         endWait(answer);
       }

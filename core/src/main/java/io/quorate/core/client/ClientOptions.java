@@ -9,19 +9,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client waits, retries and answers; programs say it by {@code
+ * A client's timeouts, retries and callback executor. Applications set them with {@code
  * io.quorate.node.ClientSettings}.
  *
- * @param timeout after this a call ends that was given no time of its own
- * @param attemptTimeout a replica that answers nothing for so long is left for another one
- * @param retryMin first pause before a retry; doubled each time up to {@code retryMax}, with
- *     jitter. While no leader is known it stays short for the first dozen
- * @param retryMax longest pause before a retry
- * @param windowMax commands of one session that may be unanswered at a time
- * @param callbacks runs what callers attach to their futures. By default each answer gets a virtual
- *     thread, so that callbacks may block, and run in no particular order. An executor of one
- *     thread runs them in the order in which answers came; {@link #DIRECT} is the fastest
- * @param tracer is told of the commands of sessions; null: nobody is
+ * @param timeout the default timeout of a call
+ * @param attemptTimeout how long to wait for one replica before trying another
+ * @param retryMin the initial backoff, which doubles up to {@code retryMax} with jitter. While no
+ *     leader is known, it stays short for the first 12 retries.
+ * @param retryMax the maximum backoff
+ * @param windowMax the maximum number of unanswered commands per session
+ * @param callbacks runs the dependent actions of futures. By default each response gets a virtual
+ *     thread, so callbacks may block and are unordered. A single-threaded executor runs them in
+ *     response order. {@link #DIRECT} is the fastest.
+ * @param tracer traces session commands, or null to disable tracing
  */
 public record ClientOptions(
     Duration timeout,
@@ -33,14 +33,16 @@ public record ClientOptions(
     @Nullable CommandTracer tracer) {
 
   /**
-   * Runs callbacks on the threads that bring the answers: those of a replica in this process, and
-   * of connections. Saves a few microseconds of processor time for each answer. A callback must
-   * then neither block nor take long: one that sleeps stops the replica's state machine, one that
-   * waits for another answer waits for ever.
+   * Runs callbacks on the replica or connection thread that delivers the response, which saves a
+   * few microseconds of CPU time each. Callbacks must then be short and must not block. A callback
+   * that sleeps stalls the local state machine, and one that waits for another response deadlocks.
    */
   public static final Executor DIRECT = Runnable::run;
 
-  /** 30 s for a call, 2 s for an attempt, retries after 2 ms to 200 ms, 1,024 unanswered. */
+  /**
+   * The defaults: 30 s per call, 2 s per attempt, a backoff of 2 to 200 ms, and a window of 1,024
+   * commands.
+   */
   public static final ClientOptions DEFAULT =
       new ClientOptions(
           Duration.ofSeconds(30),
@@ -49,7 +51,7 @@ public record ClientOptions(
           Duration.ofMillis(200),
           1024);
 
-  /** With a virtual thread for the callbacks of each answer. */
+  /** Creates options that run callbacks on virtual threads. */
   public ClientOptions(
       Duration timeout,
       Duration attemptTimeout,
@@ -59,7 +61,7 @@ public record ClientOptions(
     this(timeout, attemptTimeout, retryMin, retryMax, windowMax, VirtualThreads.INSTANCE);
   }
 
-  /** Without a tracer. */
+  /** Creates options without a tracer. */
   public ClientOptions(
       Duration timeout,
       Duration attemptTimeout,
@@ -70,20 +72,20 @@ public record ClientOptions(
     this(timeout, attemptTimeout, retryMin, retryMax, windowMax, callbacks, null);
   }
 
-  /** Refuses a window that the ring of a session cannot hold. */
+  /** Checks that the window fits in a session's ring buffer. */
   public ClientOptions {
     if (windowMax < 1 || windowMax > 1024) {
       throw new IllegalArgumentException("windowMax must be 1 to 1024, was " + windowMax);
     }
   }
 
-  /** The same, with callbacks run by {@code executor}. */
+  /** Returns a copy with the given callback executor. */
   public ClientOptions withCallbacks(Executor executor) {
     return new ClientOptions(
         timeout, attemptTimeout, retryMin, retryMax, windowMax, executor, tracer);
   }
 
-  /** The same, with the commands of sessions told to {@code told}. */
+  /** Returns a copy with the given tracer. */
   public ClientOptions withTracer(CommandTracer told) {
     return new ClientOptions(
         timeout, attemptTimeout, retryMin, retryMax, windowMax, callbacks, told);

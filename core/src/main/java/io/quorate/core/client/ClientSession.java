@@ -196,7 +196,7 @@ final class ClientSession implements Session {
     call.ticketed = true;
     CompletableFuture<Receipt> answer = submit(call, now);
     if (answer != call.answer) {
-      return answer; // refused: it has no number
+      return answer; // It was rejected before it got a sequence number.
     }
     boolean kept = false;
     try {
@@ -323,9 +323,9 @@ final class ClientSession implements Session {
   }
 
   /**
-   * Takes a call out of the window, so that it is never sent again. The caller holds the lock.
+   * Removes a call from the window, so that it is never sent again. The caller holds the lock.
    *
-   * @return the attempt to flush if this let later commands leave, otherwise null
+   * @return the attempt to flush if later commands were sent as a result, otherwise null
    */
   private @Nullable Attempt retire(SessionCall call) {
     long now = clock.now().monotonicNanos();
@@ -489,7 +489,7 @@ final class ClientSession implements Session {
     return due;
   }
 
-  /** Ends a call for its caller, whose timeout has passed. */
+  /** Fails a call whose timeout has passed. */
   private void expire(SessionCall call) {
     ConsensusException failure;
     Attempt sentTo = null;

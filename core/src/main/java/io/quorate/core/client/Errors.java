@@ -17,13 +17,13 @@ import io.quorate.api.error.TooManySessions;
 import io.quorate.core.protocol.Refusal;
 import java.time.Duration;
 
-/** Refusals as the user's exceptions. */
+/** Converts refusals to API exceptions. */
 final class Errors {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
   private Errors() {}
 
-  /** Of a read, which changes nothing: whoever got no answer may ask again. */
+  /** Returns the error for a read. Reads change nothing, so an unanswered one is safe to retry. */
   static ConsensusException ofRead(Refusal refusal) {
     return switch (refusal.code()) {
       case INDETERMINATE, NOT_READY -> new ReadRefused(refusal.text());
@@ -31,7 +31,10 @@ final class Errors {
     };
   }
 
-  /** Of a command that may have been applied long ago, whatever became of this attempt. */
+  /**
+   * Returns the error for a resubmitted ticket, whose command may have been applied regardless of
+   * this attempt.
+   */
   static ConsensusException ofRepetition(Refusal refusal) {
     return switch (refusal.code()) {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> ofCommand(refusal);
@@ -51,7 +54,7 @@ final class Errors {
         "the command is applied only if its ticket is or was repeated: " + refusal.text());
   }
 
-  /** Nothing tells any more whether an earlier process had its command applied. */
+  /** Returns the error for a command whose outcome can no longer be determined. */
   static ConsensusException unknown(String why) {
     return new Indeterminate("whether the command was applied is not known: " + why);
   }

@@ -30,11 +30,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks one replica for the next events, and another one when that is of no use. All is done by the
- * thread that waits for an event: nobody asks for what nobody takes.
+ * Long-polls one replica for events, and fails over to another if necessary. All work runs on the
+ * consumer's thread, so events are fetched only on demand.
  *
- * <p>A question names the first event that is wanted, so whatever becomes of questions and answers,
- * and whoever is asked, the next answer taken goes on where the last one ended.
+ * <p>Each request specifies the first event wanted. The stream therefore continues without gaps or
+ * duplicates after lost messages or a change of replica.
  */
 final class EventWatch implements Watch {
   private final LogClient client;
@@ -53,14 +53,16 @@ final class EventWatch implements Watch {
   private @Nullable Question question;
   private long pauseUntilNanos;
 
-  /** Who said that it has no such events, since an answer was of use; and the first to say so. */
+  /**
+   * The replicas that could not provide the requested events since the last successful response.
+   */
   private final Set<NodeId> without = new HashSet<>();
 
   private long withoutSinceNanos;
   private long firstIndex = Long.MAX_VALUE;
   private String unsupported = "";
 
-  /** One question to one replica. */
+  /** One request to one replica. */
   private final class Question implements ReplySink {
     private final long deadlineNanos;
     private volatile byte @Nullable [] answer;
@@ -121,7 +123,7 @@ final class EventWatch implements Watch {
     }
     try {
       while (true) {
-        news.drainPermits(); // before looking: what comes later wakes
+        news.drainPermits(); // Drain before checking, so that no wakeup is lost.
         ConsensusException end = over.get();
         if (end != null) {
           throw end;
@@ -144,7 +146,7 @@ final class EventWatch implements Watch {
     }
   }
 
-  /** Takes an answer, or asks; returns when there is something to do again without any news. */
+  /** Handles a response or sends a request. Returns when to run again if nothing arrives. */
   private long proceed(long now) {
     Question asked = question;
     if (asked == null) {
@@ -178,7 +180,7 @@ final class EventWatch implements Watch {
       byte[] query = new EventPage.Query(next, attemptNanos / 2).encode();
       gateway.ask(Gateway.Subject.EVENTS, query, asked, 0);
       gateway.flush();
-    } catch (RuntimeException | Error e) { // for want of memory, say
+    } catch (RuntimeException | Error e) { // For example, out of memory.
       asked.refused(0, Refusal.of(RefusalCode.NOT_READY, "asking failed: " + e));
     }
     return asked.deadlineNanos;
@@ -225,9 +227,9 @@ final class EventWatch implements Watch {
   }
 
   /**
-   * Goes on to the next replica after a pause. Ends the watch if none has what is wanted: each
-   * keeps events since its own last restart, so another one may. Those that cannot be reached are
-   * given the time of two attempts to say so.
+   * Switches to the next replica after a backoff. Replicas retain different events, depending on
+   * their last restart, so the watch fails only if none has the requested ones. Unreachable
+   * replicas get two attempt timeouts to respond.
    */
   private void leave(long now) {
     List<NodeId> nodes = directory.nodes();
@@ -253,7 +255,7 @@ final class EventWatch implements Watch {
     return new EventsGone(what + ": read the state, and watch from the index after it", firstIndex);
   }
 
-  /** Ends the watch, unless it has ended, and wakes whoever waits. */
+  /** Ends the watch if it is still open, and wakes the consumer. */
   void end(ConsensusException why) {
     boolean unused = over.compareAndSet(null, why);
     news.release();

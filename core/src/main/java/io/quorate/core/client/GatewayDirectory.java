@@ -8,27 +8,29 @@ import io.quorate.core.port.Gateway;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where the replicas of one group are. Safe for several threads. */
+/** Locates the replicas of one group. Implementations must be thread-safe. */
 public interface GatewayDirectory extends AutoCloseable {
 
-  /** Whose replicas they are; null if that is not known. */
+  /** Returns the group, or null if it is unknown. */
   default @Nullable GroupId group() {
     return null;
   }
 
-  /** The replicas known, at least one; may grow as the client learns. */
+  /** Returns the known replicas. The list is never empty, and may grow as more are discovered. */
   List<NodeId> nodes();
 
-  /** The door of a replica; connects when used, never blocks. The same one until it moves. */
+  /**
+   * Returns a replica's gateway, which connects on first use. The instance stays the same until the
+   * replica's address changes. Never blocks.
+   */
   Gateway gateway(NodeId node);
 
   /**
-   * A replica could not be reached, or was not ready. May find out where it is by now; returns at
-   * once.
+   * Reports that a replica was unreachable or not ready. May refresh its address in the background.
    */
   default void unreachable(NodeId node) {}
 
-  /** A client is at work: may find out who the replicas are by now; returns at once. */
+  /** Reports that the client is active. May refresh the list of replicas in the background. */
   default void lookAround() {}
 
   /**
@@ -42,7 +44,7 @@ public interface GatewayDirectory extends AutoCloseable {
     return Long.MAX_VALUE;
   }
 
-  /** Ends all connections. */
+  /** Closes all connections. */
   @Override
   void close();
 }

@@ -11,26 +11,26 @@ import io.quorate.core.session.KeepAlive;
 import java.util.function.Consumer;
 
 /**
- * Asks the others who leads while the replica taken for the leader is silent: its machine may have
- * vanished, of which no connection tells. The question is a sign of life of a session: a follower
- * refuses it and names the leader, and a leader does no harm with it.
+ * Asks the other replicas for the leader when the presumed leader stops responding. Its machine may
+ * have failed without closing the connection. The probe is a session keep-alive: a follower rejects
+ * it with a leader hint, and on a leader it is harmless.
  */
 final class Inquiry {
   private final Route route;
   private final Consumer<NodeId> moved;
 
   /**
-   * Asks nobody yet.
+   * Creates an idle instance.
    *
-   * @param moved told who was silent when another leader was found, on the thread that brought the
-   *     answer
+   * @param moved called with the unresponsive replica when another leader is found, on the thread
+   *     that delivers the response
    */
   Inquiry(Route route, Consumer<NodeId> moved) {
     this.route = route;
     this.moved = moved;
   }
 
-  /** Asks all but the silent one; returns at once. */
+  /** Probes all replicas except the unresponsive one, without blocking. */
   void begin(NodeId silent, long session) {
     byte[] question = KeepAlive.encode(new long[] {session}, 1);
     for (NodeId node : route.nodes()) {
@@ -45,7 +45,7 @@ final class Inquiry {
       Gateway gateway = route.gateway(node);
       gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, question, 0, question.length, answer, 0);
       gateway.flush();
-    } catch (RuntimeException e) { // the next one can be asked, perhaps
+    } catch (RuntimeException e) { // The next replica may still be reachable.
       answer.refused(0, Refusal.notLeader(null));
     }
   }

@@ -41,17 +41,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one group, beside a replica or remote: finds the leader, retries what is safe to
- * retry, and tells the caller what it cannot know. Safe for several threads; its timers run as one
- * actor.
+ * The client of one group, local or remote. It finds the leader, retries when that is safe, and
+ * reports unknown outcomes to the caller. It is thread-safe, and its timers run as one actor.
  */
 public final class LogClient implements ReplicatedLog, Actor {
   private static final long PATROL_NANOS = 50_000_000;
 
-  /** Longer than any program runs, and short enough to be added to any time. */
+  /** An effectively infinite timeout that can be added to a timestamp without overflow. */
   static final Duration LONGEST = Duration.ofDays(36_500);
 
-  /** How many calls that have ended may be among the open ones, or as many as are open. */
+  /**
+   * The minimum queue size at which completed calls are purged. The threshold grows to twice the
+   * number of pending calls.
+   */
   private static final int ENDED_MAX = 64;
 
   private record Retry(long dueNanos, long order, OneShot<?> call) {}
@@ -73,7 +75,7 @@ public final class LogClient implements ReplicatedLog, Actor {
               : Long.compare(a.order, b.order));
   private final ArrayDeque<Expected> expected = new ArrayDeque<>();
 
-  /** Calls by their deadlines, with some that have ended among them. */
+  /** Calls ordered by deadline. Completed ones are removed lazily. */
   private final PriorityQueue<OneShot<?>> open =
       new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
 
@@ -99,10 +101,10 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /**
-   * Begins to serve callers.
+   * Starts a client.
    *
-   * @param directory taken over, closed with the client
-   * @param random for nonces and jitter; nonces must never repeat between clients
+   * @param directory the client takes ownership and closes it
+   * @param random the source of nonces and jitter; nonces must be unique across clients
    */
   public static LogClient start(
       GatewayDirectory directory,
@@ -118,7 +120,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     return client;
   }
 
-  /** As nanoseconds that can be added to a time; refuses what leaves no time at all. */
+  /** Converts a timeout to nanoseconds, capped to avoid overflow. Throws if it is not positive. */
   static long nanosOf(Duration timeout) {
     if (!timeout.isPositive()) {
       throw new IllegalArgumentException("the timeout of a call must be positive, was " + timeout);
@@ -158,19 +160,18 @@ public final class LogClient implements ReplicatedLog, Actor {
           return adopt(
               new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
         },
-        // Whoever does not wait any more would never close it, and it would be kept alive for ever.
+        // Close the session if the caller has stopped waiting, or it would be kept alive forever.
         new Answer<>(options.callbacks(), Session::close),
         nanos);
   }
 
   /**
-   * Takes up a session that another process opened and that did not expire, to go on with its
-   * numbers. To have one command applied once over restarts, {@link Session#submitRepeatable} is
-   * the safer way: here a number that was used before is answered with the result of its command,
-   * whatever is submitted.
+   * Resumes an unexpired session that another process opened. A sequence number that was already
+   * used returns the earlier command's result, regardless of what is submitted. {@link
+   * Session#submitRepeatable} is the safer way to apply one command exactly once across restarts.
    *
-   * @param expireAfter silence that the session survives, as it was opened
-   * @param nextSequence sequence number of the next command
+   * @param expireAfter the inactivity timeout with which the session was opened
+   * @param nextSequence the sequence number of the next command
    */
   public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
     return adopt(null, new OpenSession.Opened(id, expireAfter.toNanos()), nextSequence);
@@ -186,13 +187,13 @@ public final class LogClient implements ReplicatedLog, Actor {
       over = over();
     }
     if (over != null) {
-      session.giveUp(over); // it was opened while the client ended: nobody would look after it
+      session.giveUp(over); // The client closed while the session was being opened.
     }
     wake();
     return session;
   }
 
-  /** Ends a session in the group. If this is lost, it expires by itself. */
+  /** Asks the group to close a session. If the request is lost, the session eventually expires. */
   void closeInGroup(GroupIdentity openedIn, long session) {
     Gateway gateway = route.gateway(route.current());
     gateway.submit(
@@ -205,8 +206,8 @@ public final class LogClient implements ReplicatedLog, Actor {
     Ticket kept = Ticket.decode(ticket);
     long until = clock.now().monotonicNanos() + timeoutNanos;
     Answer<Receipt> answer = new Answer<>(options.callbacks());
-    // Opened once more it is found by its nonce: its number alone might be that of a session of
-    // somebody else, in a group that was founded anew.
+    // Reopen the session to look it up by nonce. If the group was recreated, the same id could
+    // belong to another client's session.
     CompletableFuture<OpenSession.Opened> unused =
         call(
                 submission(CommandKind.OPEN_SESSION, kept.opening().request()),
@@ -283,7 +284,7 @@ public final class LogClient implements ReplicatedLog, Actor {
         timeoutNanos);
   }
 
-  /** Asks the group about something else than its state machine. */
+  /** Sends a request that the runtime answers instead of the state machine. */
   public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
     return call(
         (gateway, sink, tag) -> gateway.ask(subject, question, sink, tag),
@@ -293,7 +294,10 @@ public final class LogClient implements ReplicatedLog, Actor {
         timeoutNanos);
   }
 
-  /** Tells the group what an operator wants of an effect; whether there is such an effect. */
+  /**
+   * Submits an operator's action on a side effect. The result is false if there was no such effect
+   * to change.
+   */
   public CompletableFuture<Boolean> settle(Settlement settlement) {
     return call(
         submission(CommandKind.EFFECT, settlement.encode()),
@@ -303,7 +307,7 @@ public final class LogClient implements ReplicatedLog, Actor {
         timeoutNanos);
   }
 
-  /** Tells the group that a session is alive although it has nothing to say. */
+  /** Sends a keep-alive for an idle session. */
   Future<Receipt> keepAlive(GroupIdentity openedIn, long session) {
     byte[] payload = KeepAlive.encode(new long[] {session}, 1);
     return call(
@@ -399,12 +403,12 @@ public final class LogClient implements ReplicatedLog, Actor {
     return answer;
   }
 
-  /** Why nothing is taken any more; null while something is. */
+  /** Returns why the client accepts no more calls, or null if it does. */
   private @Nullable String over() {
     return closed ? "the client is closed" : failed;
   }
 
-  /** Whether {@link #close} was called. */
+  /** Returns true if {@link #close} has been called. */
   public boolean isClosed() {
     synchronized (lock) {
       return closed;
@@ -465,11 +469,11 @@ public final class LogClient implements ReplicatedLog, Actor {
     return Math.min(next, endLateCalls(now, ended));
   }
 
-  /** What one session cannot do must not end the others. */
+  /** Runs a session's turn, isolating the other sessions from its failures. */
   private static long turn(ClientSession session, Now now) {
     try {
       return session.turn(now);
-    } catch (Throwable e) { // for want of memory, say
+    } catch (Throwable e) { // For example, out of memory.
       session.giveUp("the session failed: " + e);
       return Long.MAX_VALUE;
     }
@@ -493,18 +497,18 @@ public final class LogClient implements ReplicatedLog, Actor {
         next = Math.min(next, Math.min(patrol, open.peek().deadlineNanos()));
       }
     }
-    for (OneShot<?> call : late) { // not within the lock: callbacks may run here
+    for (OneShot<?> call : late) { // Outside the lock, because callbacks may run here.
       boolean unused = call.expire(now.monotonicNanos());
     }
     return next;
   }
 
-  /** After so long without an answer the others are asked who leads. */
+  /** Returns how long to wait for a response before asking other replicas for the leader. */
   long quietNanos() {
     return options.attemptTimeout().toNanos() / 8;
   }
 
-  /** The replica taken for the leader is silent: finds out whether another one leads by now. */
+  /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
   void askWhoLeads(NodeId silent, long session, long nowNanos) {
     synchronized (lock) {
       if (nowNanos - inquiredNanos < quietNanos()) {
@@ -515,7 +519,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     inquiry.begin(silent, session);
   }
 
-  /** Another leader was found: calls that wait for the silent one go there. */
+  /** Redirects the calls that wait for an unresponsive replica, after another leader was found. */
   private void leaveSilent(NodeId silent) {
     List<Expected> waiting;
     synchronized (lock) {
@@ -541,7 +545,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
   }
 
-  /** The replica asked for reads that any can serve. */
+  /** Returns the preferred replica for reads that need no leader. */
   NodeId nearest() {
     synchronized (lock) {
       List<NodeId> nodes = directory.nodes();
@@ -565,7 +569,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   void expectAnswer(OneShot<?> call, long attempt, long nowNanos) {
     boolean first;
     synchronized (lock) {
-      // Whoever was answered leaves at the front, so that the queue holds what is in flight.
+      // Drop completed calls from the front, so that the queues hold mostly calls in flight.
       while (!expected.isEmpty() && expected.peek().call.isOver()) {
         expected.remove();
       }
@@ -597,7 +601,10 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
   }
 
-  /** There are no more turns, so no call would ever be retried or given up: none is taken. */
+  /**
+   * Fails all current and future calls. The actor has stopped, so they would never be retried or
+   * time out.
+   */
   private void fail(String why) {
     synchronized (lock) {
       failed = why;

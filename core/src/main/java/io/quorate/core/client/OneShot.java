@@ -16,32 +16,32 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call outside of any session: a read, a command that does no harm when repeated, or the opening
- * of a session, which its nonce makes so. Retried until it is answered or its time is over.
+ * A call without a session, such as a read, an idempotent command, or a request to open a session,
+ * which its nonce makes idempotent. It is retried until it is answered or times out.
  *
- * <p>The tag of each attempt is its number: what comes back from an attempt that was given up is
- * used if it is a result, and ignored if it is a refusal.
+ * <p>Each attempt uses its number as the tag. A result from an abandoned attempt is accepted, but a
+ * refusal from one causes no retry.
  *
- * @param <T> what the caller gets
+ * @param <T> the result type
  */
 final class OneShot<T> implements ReplySink {
   private static final int SILENCES_MAX = 4;
 
-  /** What is asked, as far as retries depend on it. */
+  /** The type of call, which determines routing and retries. */
   enum Kind {
-    /** Something for the leader that changes the state. */
+    /** An idempotent command. */
     COMMAND,
-    /** The same, but never to be sent again once it may have been logged. */
+    /** A command that must not be resent once it may have been logged. */
     COMMAND_ONCE,
     /** A command of a session that an earlier process may have sent. */
     REPETITION,
-    /** A read that the leader knows most of. */
+    /** A read that is routed to the leader. */
     READ,
     /** A read that any replica can serve. */
     READ_ANYWHERE
   }
 
-  /** Hands the call to a replica. */
+  /** Sends the call to a replica. */
   interface Request {
     void send(Gateway gateway, ReplySink sink, long tag);
   }
@@ -67,10 +67,10 @@ final class OneShot<T> implements ReplySink {
   private @Nullable Refusal last;
 
   /**
-   * Prepares a call.
+   * Creates a call without sending it.
    *
-   * @param result makes of the receipt what the caller gets; called once
-   * @param answer where it is left
+   * @param result converts the receipt to the caller's result; called once
+   * @param answer the future to complete
    */
   OneShot(
       LogClient client,
@@ -93,7 +93,7 @@ final class OneShot<T> implements ReplySink {
     return deadlineNanos;
   }
 
-  /** Whether it was answered, or is not wanted any more. */
+  /** Returns true if the call is complete or cancelled. */
   boolean isOver() {
     return answer.isOver();
   }
@@ -114,25 +114,25 @@ final class OneShot<T> implements ReplySink {
       Gateway gateway = client.route().gateway(node);
       request.send(gateway, this, number);
       gateway.flush();
-    } catch (RuntimeException | Error e) { // for want of memory, say
+    } catch (RuntimeException | Error e) { // For example, out of memory.
       refused(number, Refusal.of(RefusalCode.INDETERMINATE, "sending failed: " + e));
     }
   }
 
-  /** Whether it is at this replica, and has no answer. */
+  /** Returns true if the current attempt is waiting for this replica. */
   synchronized boolean waitsFor(NodeId node) {
     return inFlight && node.equals(asked);
   }
 
-  /** The attempt was not answered in time. */
+  /** Handles the timeout of an attempt. */
   void onSilence(long number) {
     long pause;
     synchronized (this) {
       if (number != attempt || isOver() || kind == Kind.COMMAND_ONCE) {
-        return; // the last one goes on waiting for the only answer there will be
+        return; // COMMAND_ONCE keeps waiting for its only attempt.
       }
-      // Every attempt may cost the group an entry of its log: a group that is slow because it has
-      // too much to do must not get the same again and again.
+      // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
+      // group even slower.
       pause = client.attemptTimeoutNanos() * ((1L << silences) - 1);
       silences = Math.min(silences + 1, SILENCES_MAX);
     }
@@ -146,7 +146,7 @@ final class OneShot<T> implements ReplySink {
   public void done(long tag, long index, long epoch, byte[] result) {
     synchronized (this) {
       if (ended) {
-        return; // an earlier attempt was answered, too
+        return; // Another attempt has already succeeded.
       }
       ended = true;
     }
@@ -164,8 +164,7 @@ final class OneShot<T> implements ReplySink {
   public void refused(long tag, Refusal refusal) {
     synchronized (this) {
       if (!isOver()) {
-        last =
-            refusal; // that of an earlier attempt, too: it may be the one that says what is wrong
+        last = refusal; // Even an earlier attempt's refusal may explain the failure.
       }
     }
     retry(tag, refusal, 0);
@@ -179,7 +178,7 @@ final class OneShot<T> implements ReplySink {
       if (tag != attempt || isOver()) {
         return;
       }
-      attempt++; // what this attempt still brings is not waited for
+      attempt++; // Stop waiting for this attempt.
       inFlight = false;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
@@ -208,7 +207,7 @@ final class OneShot<T> implements ReplySink {
   @Override
   public void flush() {}
 
-  /** Ends the call when its time is over; returns whether it has ended. */
+  /** Fails the call if its deadline has passed. Returns true if the call is complete. */
   boolean expire(long nowNanos) {
     if (isOver()) {
       return true;
@@ -220,7 +219,7 @@ final class OneShot<T> implements ReplySink {
     return true;
   }
 
-  /** Ends the call without waiting any longer. */
+  /** Fails the call immediately. */
   void giveUp(String why) {
     Refusal verdict;
     synchronized (this) {
@@ -267,7 +266,7 @@ final class OneShot<T> implements ReplySink {
   private static boolean retryable(RefusalCode code) {
     return leaves(code)
         || code == RefusalCode.OVERLOADED
-        || code == RefusalCode.OUT_OF_ORDER // commands before it may be repeated, too
+        || code == RefusalCode.OUT_OF_ORDER // Its predecessors may also be resubmitted.
         || code == RefusalCode.WINDOW_FULL;
   }
 }

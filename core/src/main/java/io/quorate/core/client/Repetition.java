@@ -10,12 +10,15 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 
 /**
- * Submits the command of a ticket. In an ordered session it waits for those that were submitted
- * before it, which may be repeated at the same time; if nobody does, they are given up, since it
- * would wait for ever.
+ * Resubmits the command of a ticket. In an ordered session it first waits for earlier commands,
+ * which may be resubmitted concurrently. If they do not arrive, it skips them to avoid waiting
+ * forever.
  */
 final class Repetition implements OneShot.Request {
-  /** Refusals for want of an earlier command, with pauses in between: some seconds. */
+  /**
+   * The number of out-of-order refusals before earlier commands are skipped. With backoff, this
+   * takes a few seconds.
+   */
   static final int REFUSALS_MAX = 32;
 
   private final Ticket ticket;
@@ -56,7 +59,7 @@ final class Repetition implements OneShot.Request {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one attempt at a time; a lost one does no harm
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Attempts are serial; a lost update is harmless.
     public void refused(long tag, Refusal refusal) {
       if (refusal.code() == RefusalCode.OUT_OF_ORDER) {
         refusals++;

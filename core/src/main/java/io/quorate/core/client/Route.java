@@ -9,7 +9,7 @@ import io.quorate.core.protocol.RefusalCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which replica a client takes for the leader. Safe for several threads. */
+/** Tracks the replica that the client believes to be the leader. Thread-safe. */
 final class Route {
   private final GatewayDirectory directory;
   private NodeId current;
@@ -24,12 +24,15 @@ final class Route {
     return current;
   }
 
-  /** All that may be asked. */
+  /** Returns all known replicas. */
   List<NodeId> nodes() {
     return directory.nodes();
   }
 
-  /** Another replica leads, as one of them says, and the one that is asked is silent. */
+  /**
+   * Switches from an unresponsive replica to the reported leader. Returns true if the route
+   * changed.
+   */
   synchronized boolean turn(NodeId silent, NodeId leader) {
     if (!current.equals(silent) || !directory.nodes().contains(leader)) {
       return false;
@@ -42,7 +45,7 @@ final class Route {
     return directory.gateway(node);
   }
 
-  /** As {@link #leave(NodeId, NodeId)}, for what a replica, or the way to it, answered. */
+  /** Like {@link #leave(NodeId, NodeId)}, given a refusal from the replica or its connection. */
   boolean leave(NodeId asked, Refusal refusal) {
     if (refusal.code() == RefusalCode.NOT_READY) {
       directory.unreachable(asked);
@@ -51,13 +54,15 @@ final class Route {
   }
 
   /**
-   * Learns that {@code asked} is of no use, and perhaps who is; says whether somebody else is to be
-   * asked now. Nobody is believed who names the last one that knew of no leader: a replica that is
-   * cut off goes on to name a dead one.
+   * Switches from {@code asked} to the hinted leader, or else to the next replica. A hint is
+   * ignored if it points to the last replica that failed without giving one, because a partitioned
+   * replica keeps reporting a dead leader.
+   *
+   * @return true if the caller can retry without a backoff
    */
   synchronized boolean leave(NodeId asked, @Nullable NodeId hint) {
     if (!asked.equals(current)) {
-      return true; // another call has learnt it before
+      return true; // Another call has already switched.
     }
     List<NodeId> nodes = directory.nodes();
     if (hint == null) {
@@ -67,7 +72,7 @@ final class Route {
         current = hint;
         return true;
       }
-      directory.unreachable(hint); // it came after this client
+      directory.unreachable(hint); // The hinted replica joined after this client started.
     }
     current = nodes.get((nodes.indexOf(asked) + 1) % nodes.size());
     return false;

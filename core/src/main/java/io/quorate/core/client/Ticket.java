@@ -8,7 +8,8 @@ import io.quorate.core.session.OpenSession;
 import java.util.Arrays;
 
 /**
- * What a later process needs to submit a command once more as the same one. Kept by users.
+ * The data that a later process needs to resubmit a command without applying it twice. The
+ * application stores it.
  *
  * <pre>
  * offset  bytes
@@ -38,7 +39,7 @@ record Ticket(
     return ticket;
   }
 
-  /** Throws {@link IllegalArgumentException} on anything that {@link #encode} did not give. */
+  /** Decodes a ticket, or throws {@link IllegalArgumentException} if it is malformed. */
   static Ticket decode(byte[] ticket) {
     if (ticket.length < COMMAND_AT || Bytes.getInt(ticket, 0) != MAGIC) {
       throw new IllegalArgumentException(

@@ -10,27 +10,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The answer to a question for events.
+ * The response to a request for events.
  *
- * @param gone whether some of those asked for are not kept any more
- * @param next what to ask for next; if some are gone: the first that is there for sure
- * @param events in their order; none if none came
+ * @param gone whether some requested events are no longer retained
+ * @param next the position to request next or, if events are gone, the first one that is retained
+ * @param events the events in order; empty if none arrived in time
  */
 public record EventPage(boolean gone, Origin next, List<Event> events) {
-  /** A page that has so much is complete. */
+  /** No more events are added once a page reaches this size. */
   static final int BYTES_MAX = 256 << 10;
 
   private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES;
   private static final int EVENT_HEADER_BYTES = POSITION_BYTES + Integer.BYTES;
 
   /**
-   * Asks for events.
+   * A request for events.
    *
-   * @param from the first one wanted
-   * @param waitNanos how long to wait for it if it is not there; a replica may wait less
+   * @param from the position of the first event
+   * @param waitNanos the maximum time to wait for an event; the replica may wait less
    */
   public record Query(Origin from, long waitNanos) {
-    /** As it is sent. */
+    /** Encodes this request. */
     public byte[] encode() {
       ByteBuffer out = ByteBuffer.allocate(POSITION_BYTES + Long.BYTES);
       put(from, out);
@@ -38,9 +38,9 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is something else
+     * @throws IllegalArgumentException if the input is malformed
      */
     public static Query decode(byte[] bytes) {
       if (bytes.length != POSITION_BYTES + Long.BYTES) {
@@ -55,7 +55,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
     return EVENT_HEADER_BYTES + event.payload().length;
   }
 
-  /** As it is sent. */
+  /** Encodes this page. */
   public byte[] encode() {
     int size = 1 + POSITION_BYTES;
     for (Event event : events) {
@@ -71,9 +71,9 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the input is malformed
    */
   public static EventPage decode(byte[] answer) {
     ByteBuffer in = ByteBuffer.wrap(answer);

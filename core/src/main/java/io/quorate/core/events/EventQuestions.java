@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Questions for events, each kept until there is one or its time is up. Confined to the thread that
- * applies; asked between entries, so that the events of a command are there together.
+ * Holds watch requests until an event is available or they time out. Confined to the apply loop,
+ * which calls it between entries so that all events of a command become visible together.
  */
 public final class EventQuestions {
-  /** Beyond so many, those who ask have to look for another replica. */
+  /** The limit on waiting requests. Further watchers must use another replica. */
   static final int WAITING_MAX = 4096;
 
-  /** A question of one who watches. */
+  /** A pending watch request. */
   public record Asked(Origin from, ReplySink sink, long tag, long deadlineNanos) {}
 
   private final EventRing ring;
@@ -34,11 +34,11 @@ public final class EventQuestions {
   private long seen;
 
   /**
-   * Begins without any.
+   * Creates an empty queue.
    *
-   * @param inTouch whether the group is heard of here; else others may know events that will not
-   *     come here
-   * @param touch told each sink that was given an answer, to be flushed later
+   * @param inTouch whether this replica knows a leader; if not, it may be missing events that
+   *     others have
+   * @param touch called with each sink that received a response and needs a flush
    */
   public EventQuestions(
       EventRing ring,
@@ -51,7 +51,7 @@ public final class EventQuestions {
     this.touch = touch;
   }
 
-  /** Answers a question that has just come, or keeps it. */
+  /** Answers or queues a new request. */
   public void add(Asked question) {
     if (ring.isGone(question.from)) {
       answer(question, new EventPage(true, new Origin(ring.firstIndex(), 0), List.of()));
@@ -68,7 +68,7 @@ public final class EventQuestions {
     }
   }
 
-  /** Answers what can be answered by now, or must be; returns when the next one is due. */
+  /** Answers the requests that have events or have timed out, and returns the next deadline. */
   public long turn(Now now) {
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
@@ -88,7 +88,10 @@ public final class EventQuestions {
     return Long.MAX_VALUE;
   }
 
-  /** No event came: whoever asked goes on behind the commands that published none. */
+  /**
+   * Answers a request that timed out, advancing its position past the commands that published no
+   * events.
+   */
   private void answerWithout(Asked question) {
     Origin next = new Origin(appliedIndex.getAsLong() + 1, 0);
     if (next.index() < question.from.index()) {
@@ -110,13 +113,13 @@ public final class EventQuestions {
     touch.accept(question.sink);
   }
 
-  /** Refuses one. */
+  /** Rejects a request. */
   public void refuse(Asked question, Refusal why) {
     question.sink.refused(question.tag, why);
     touch.accept(question.sink);
   }
 
-  /** Refuses all that wait. */
+  /** Rejects all waiting requests. */
   public void refuseAll(Refusal why) {
     waiting.forEach(question -> refuse(question, why));
     waiting.clear();

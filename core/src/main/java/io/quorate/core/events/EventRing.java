@@ -9,16 +9,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The newest events of one replica. Filled by applying the log, so that after a restart the events
- * behind the snapshot are there again. Confined to the thread that applies.
+ * A ring buffer of a replica's most recent events. After a restart, replaying the log recreates the
+ * events since the snapshot. Confined to the apply loop.
  *
- * <p>Invariant: every event after the last one that is {@linkplain #isGone gone} is here, up to the
- * last command applied. Nothing is allocated before the first event.
+ * <p>Invariant: it holds every event after the last {@linkplain #isGone dropped} one, up to the
+ * last applied command. Nothing is allocated before the first event.
  */
 public final class EventRing {
   /**
-   * Largest event, twice the largest command, which may thus be published. The same for all
-   * releases: whether a command fails is replicated.
+   * The maximum event size. It is twice the largest command size, so that any command can be
+   * published. It must be the same in all releases, because a command's failure is replicated
+   * state.
    */
   static final int EVENT_BYTES_MAX = 32 << 20;
 
@@ -89,22 +90,22 @@ public final class EventRing {
     changes++;
   }
 
-  /** Changes whenever a question may have another answer than before. */
+  /** Returns a counter that changes whenever the content does. */
   long changes() {
     return changes;
   }
 
-  /** Whether there may have been events from this one on that are not kept. */
+  /** Returns true if events at or after this position may have been dropped. */
   public boolean isGone(Origin from) {
     return from.compareTo(gone) <= 0;
   }
 
-  /** Index of the first command all of whose events are kept, and those of all later ones. */
+  /** Returns the first command index from which all events are retained. */
   long firstIndex() {
     return gone.index() + 1;
   }
 
-  /** Events from this one on, in order, as many as fit into one answer. */
+  /** Returns up to one page of events, starting at the given position. */
   public List<Event> from(Origin from) {
     List<Event> found = new ArrayList<>();
     int size = 0;
@@ -116,7 +117,7 @@ public final class EventRing {
     return found;
   }
 
-  /** Number of the first event that is not before the given one. */
+  /** Returns the number of the first event at or after the given position. */
   private long find(Origin from) {
     long low = first;
     long high = next;

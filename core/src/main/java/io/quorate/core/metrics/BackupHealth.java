@@ -5,19 +5,19 @@ package io.quorate.core.metrics;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How the backups are that a group takes by itself. Known where its leader is; nothing is told
- * elsewhere. Any thread may write or ask.
- */
+/** The status of a group's automatic backups. Only the leader reports it. Thread-safe. */
 public final class BackupHealth {
   private record Known(long newestMillis, long failures, String trouble) {}
 
   private @Nullable Known known;
 
-  /** Nothing is known. */
+  /** Creates an instance with no status. */
   public BackupHealth() {}
 
-  /** The newest good backup is of this time, since 1970; 0: there is none. */
+  /**
+   * Records the time of the newest successful backup in milliseconds since 1970, or 0 if there is
+   * none.
+   */
   public synchronized void newest(long wallMillis) {
     Known before = known;
     if (before == null || before.newestMillis != wallMillis) {
@@ -25,7 +25,7 @@ public final class BackupHealth {
     }
   }
 
-  /** An attempt failed. */
+  /** Records a failed attempt. */
   public synchronized void failed(String why) {
     Known before = known;
     known =
@@ -34,17 +34,17 @@ public final class BackupHealth {
             : new Known(before.newestMillis, before.failures + 1, why);
   }
 
-  /** Another replica leads, and knows it from now on. */
+  /** Clears the status because this replica is no longer the leader. */
   public synchronized void over() {
     known = null;
   }
 
-  /** Why the last attempt failed; empty if it did not. */
+  /** Returns why the last attempt failed, or an empty string if it did not. */
   public synchronized String trouble() {
     return known == null ? "" : known.trouble;
   }
 
-  /** Adds what is known: the age of the newest good one, and how many attempts failed since. */
+  /** Adds the age of the newest successful backup and the number of failures since, if known. */
   public synchronized void count(SortedMap<String, Long> counters, long wallNanos) {
     Known present = known;
     if (present != null) {

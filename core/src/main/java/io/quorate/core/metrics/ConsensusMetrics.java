@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts of one replica since its start. Any thread adds; reading gives a recent picture. The names
- * are part of what operators see and keep.
+ * The metrics of one replica since startup. Any thread may update the counters, and reads return
+ * recent values. Operators depend on the metric names, so they must not change.
  */
 public final class ConsensusMetrics {
   private final LongAdder commandsApplied = new LongAdder();
@@ -33,125 +33,128 @@ public final class ConsensusMetrics {
   private final RoleHistory roles = new RoleHistory();
   private final BackupHealth backups;
 
-  /** Of a replica that takes no backups. */
+  /** Creates the metrics of a replica without automatic backups. */
   public ConsensusMetrics() {
     this(new BackupHealth());
   }
 
-  /** Of a replica whose backups somebody else looks after. */
+  /** Creates metrics that include an externally updated backup status. */
   public ConsensusMetrics(BackupHealth backups) {
     this.backups = backups;
   }
 
-  /** Backups that the group takes by itself. */
+  /** Returns the status of automatic backups. */
   public BackupHealth backups() {
     return backups;
   }
 
-  /** Commands applied by the state machine or answered from a session's results. */
+  /** Counts the commands in applied entries, including duplicates and internal commands. */
   public LongAdder commandsApplied() {
     return commandsApplied;
   }
 
-  /** Commands on which the state machine threw an exception or returned no valid result. */
+  /** Counts commands for which the state machine threw an exception or returned no valid result. */
   public LongAdder commandsFailed() {
     return commandsFailed;
   }
 
-  /** Commands refused at the door or by the protocol, surely not logged. */
+  /** Counts commands that were rejected before being logged. */
   public LongAdder commandsRefused() {
     return commandsRefused;
   }
 
-  /** Commands that were sent again and answered without being logged again. */
+  /** Counts retries that were answered without being logged again. */
   public LongAdder retriesAnswered() {
     return retriesAnswered;
   }
 
-  /** Batches that got a slot here. */
+  /** Counts batches that this replica proposed. */
   public LongAdder batchesProposed() {
     return batchesProposed;
   }
 
-  /** Reads answered with a result. */
+  /** Counts reads that returned a result. */
   public LongAdder readsServed() {
     return readsServed;
   }
 
-  /** Times the protocol was asked on behalf of a group of reads. */
+  /** Counts batches of reads submitted to the protocol. */
   public LongAdder readRounds() {
     return readRounds;
   }
 
-  /** Syncs of the log. */
+  /** Counts syncs of the log. */
   public LongAdder syncs() {
     return syncs;
   }
 
-  /** Bytes of log entries made durable. */
+  /** Counts the bytes of log entries made durable. */
   public LongAdder logBytesWritten() {
     return logBytesWritten;
   }
 
-  /** Times the whole log was read in search of damage. */
+  /** Counts completed scans of the log for damage. */
   public LongAdder logScrubs() {
     return logScrubs;
   }
 
-  /** Damaged entries of the log that were put back. */
+  /** Counts repaired log entries. */
   public LongAdder entriesRepaired() {
     return entriesRepaired;
   }
 
-  /** Protocol messages handed to the network. */
+  /** Counts protocol messages passed to the transport. */
   public LongAdder messagesSent() {
     return messagesSent;
   }
 
-  /** Messages dropped because an inbox or an outgoing queue was full, or malformed. */
+  /** Counts received messages that were dropped because the inbox or the disk was full. */
   public LongAdder messagesDropped() {
     return messagesDropped;
   }
 
-  /** Snapshots taken here. */
+  /** Counts snapshots taken by this replica. */
   public LongAdder snapshotsTaken() {
     return snapshotsTaken;
   }
 
-  /** Snapshots received from another replica and installed. */
+  /** Counts snapshots received from another replica and installed. */
   public LongAdder snapshotsInstalled() {
     return snapshotsInstalled;
   }
 
-  /** Changes of role, epoch or leader. */
+  /** Counts changes of role, epoch or leader. */
   public LongAdder roleChanges() {
     return roleChanges;
   }
 
   /**
-   * How long callers of this replica waited for commands, from the moment it took one to its
-   * answer. Each counts as long as the first one of its batch.
+   * Returns the command latency from admission to response. Each command is recorded with the
+   * latency of the first one in its batch.
    */
   public Durations commandTimes() {
     return commandTimes;
   }
 
-  /** How long commands waited for the protocol to take them, counted likewise. */
+  /**
+   * Returns the latency from admission to proposal, also measured from the first command of each
+   * batch.
+   */
   public Durations queueTimes() {
     return queueTimes;
   }
 
-  /** How long the disk took to make a group of writes durable. */
+  /** Returns the latency of writing and syncing a group of log writes. */
   public Durations syncTimes() {
     return syncTimes;
   }
 
-  /** What this replica was in its group. */
+  /** Returns the history of role changes. */
   public RoleHistory roles() {
     return roles;
   }
 
-  /** All counts by name. */
+  /** Returns the current values of all counters by name. */
   public SortedMap<String, Long> snapshot() {
     SortedMap<String, Long> counts = new TreeMap<>();
     counts.put("commands_applied", commandsApplied.sum());

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How long something took, since the start of the replica: how often, how long in all, and how
- * often within each of some bounds. One thread at a time adds, any thread reads. Adding takes no
- * lock and makes no object.
+ * A latency histogram with fixed buckets, cumulative since startup. It supports one writer at a
+ * time and concurrent readers. Recording neither locks nor allocates.
  */
 public final class Durations {
-  /** Ascending; what takes longer than the last is in no bound. */
+  /**
+   * The upper bounds of the buckets, in ascending order. Longer durations go to an overflow bucket.
+   */
   public static final List<Duration> BOUNDS =
       List.of(
           Duration.ofNanos(100_000),
@@ -34,12 +35,12 @@ public final class Durations {
 
   private static final long[] BOUND_NANOS = BOUNDS.stream().mapToLong(Duration::toNanos).toArray();
 
-  /** Where the sum of all durations stands; before it one count for each bound, and one beyond. */
+  /** The array index of the sum. It follows one count per bucket, including the overflow bucket. */
   private static final int TOTAL = BOUND_NANOS.length + 1;
 
   private final AtomicLongArray counts = new AtomicLongArray(TOTAL + 1);
 
-  /** Adds {@code times} occurrences that took as long each; less than nothing counts as nothing. */
+  /** Records a duration {@code times} times. A negative duration counts as zero. */
   public void add(long nanos, int times) {
     long taken = Math.max(0, nanos);
     int bound = 0;
@@ -54,12 +55,14 @@ public final class Durations {
     counts.setRelease(at, counts.getPlain(at) + by);
   }
 
-  /** How many there were. */
+  /** Returns the number of recorded durations. */
   public long count() {
     return countWithin(BOUND_NANOS.length);
   }
 
-  /** How many took no longer than the bound at this place in {@link #BOUNDS}. */
+  /**
+   * Returns the number of durations up to and including the bound at this index of {@link #BOUNDS}.
+   */
   public long countWithin(int bound) {
     long sum = 0;
     for (int i = 0; i <= bound; i++) {
@@ -68,7 +71,10 @@ public final class Durations {
     return sum;
   }
 
-  /** The shortest of the bounds that holds this share of all; the longest if none does. */
+  /**
+   * Returns the smallest bucket bound that covers the given quantile, or the largest bound if none
+   * does.
+   */
   public Duration most(double share) {
     long wanted = (long) Math.ceil(count() * share);
     for (int i = 0; i < BOUNDS.size(); i++) {
@@ -79,7 +85,7 @@ public final class Durations {
     return BOUNDS.get(BOUNDS.size() - 1);
   }
 
-  /** How long they took together. */
+  /** Returns the sum of all recorded durations. */
   public long totalNanos() {
     return counts.getAcquire(TOTAL);
   }

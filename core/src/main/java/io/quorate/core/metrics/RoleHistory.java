@@ -13,23 +13,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The last places of a replica in its group, and why it lost its leaders. Safe for several threads.
- */
+/** Records a replica's recent role changes, and counts leader losses by reason. Thread-safe. */
 public final class RoleHistory {
   /** How many changes are kept. */
   public static final int CHANGES_MAX = 16;
 
-  /** Of more kinds than this the later ones are counted together. */
+  /** The maximum number of distinct reasons. Further ones share one counter. */
   static final int REASONS_MAX = 24;
 
-  /** What is counted beyond {@link #REASONS_MAX}. */
+  /** The label for reasons beyond {@link #REASONS_MAX}. */
   static final String OTHER = "other";
 
   /**
-   * A change, and when it was.
+   * A role change and its time.
    *
-   * @param wallMillis since 1970, by the clock of the replica's machine
+   * @param wallMillis milliseconds since 1970, by the replica's wall clock
    */
   public record Moment(long wallMillis, RoleChange change) {}
 
@@ -38,10 +36,10 @@ public final class RoleHistory {
   private @Nullable NodeId leader;
   private boolean over;
 
-  /** Of a replica that has not started. */
+  /** Creates an empty history. */
   public RoleHistory() {}
 
-  /** The replica's role, epoch or leader changed, or was told again. */
+  /** Records a change of role, epoch or leader. Duplicates are ignored. */
   public synchronized void changed(RoleChange change, long wallMillis) {
     if (over) {
       return;
@@ -59,13 +57,13 @@ public final class RoleHistory {
       return;
     }
     if (last >= 1 && leader == null && isSame(moments.get(last - 1).change(), change)) {
-      moments.remove(last); // to and fro without a leader would push out how it was lost
+      moments.remove(last); // Repeated elections must not evict the cause of the outage.
       return;
     }
     add(new Moment(wallMillis, change));
   }
 
-  /** The replica stopped for good; nothing comes after. */
+  /** Records that the replica has stopped. Later changes are ignored. */
   public synchronized void ended(Role role, String reason, long wallMillis) {
     long epoch = moments.isEmpty() ? 0 : moments.get(moments.size() - 1).change().epoch();
     add(new Moment(wallMillis, new RoleChange(role, epoch, null, reason)));
@@ -85,19 +83,19 @@ public final class RoleHistory {
         && Objects.equals(one.leader(), other.leader());
   }
 
-  /** The reason without what differs each time: numbers, names with numbers, and details. */
+  /** Reduces a reason to a label by masking words with digits and dropping the details. */
   private static String kind(String reason) {
     int details = reason.indexOf(": ");
     String sentence = details < 0 ? reason : reason.substring(0, details);
     return sentence.replaceAll("\\S*\\d\\S*", "#");
   }
 
-  /** The last changes, the oldest first. */
+  /** Returns the recent changes, oldest first. */
   public synchronized List<Moment> moments() {
     return List.copyOf(moments);
   }
 
-  /** How often this replica lost the leader that it knew, or its own leadership, by reason. */
+  /** Returns how often this replica lost its leader or its own leadership, by reason. */
   public synchronized SortedMap<String, Long> elections() {
     return Collections.unmodifiableSortedMap(new TreeMap<>(elections));
   }

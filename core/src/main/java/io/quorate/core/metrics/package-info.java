@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: What a replica counts.
+ * SPI: The metrics of a replica.
  *
  * <p>Starting point: {@link io.quorate.core.metrics.ConsensusMetrics}.
  */

@@ -8,24 +8,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks which effects may be attempted now. Once it is answered, whoever asked may read the fields:
- * the answer's way through the replica orders the two.
+ * A query for the side effects that are due. The caller may read the fields after the response,
+ * whose delivery establishes a happens-before relation.
  */
 final class DueEffects implements Question {
   private static final byte[] NOTHING = {};
 
   private final Map<String, Integer> wanted;
 
-  /** What may be attempted; the longest due first, for each type. */
+  /** The effects that are due, ordered by due time within each type. */
   final List<WaitingEffect> due = new ArrayList<>();
 
-  /** Time until there is more of the types asked for; the end of time if there will not be. */
+  /**
+   * The time until another effect of the requested types is due, or {@code Long.MAX_VALUE} if there
+   * is none.
+   */
   long moreInNanos = Long.MAX_VALUE;
 
-  /** See {@link Outbox#effectChanges}, of the state that was asked. */
+  /** The value of {@link Outbox#effectChanges} when the query ran. */
   long changes;
 
-  /** Asks for so many of each type. */
+  /** Creates a query with a limit for each effect type. */
   DueEffects(Map<String, Integer> wanted) {
     this.wanted = wanted;
   }

@@ -9,32 +9,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Some of the effects that are not done, in the order in which they were emitted.
+ * A page of pending side effects, in emission order.
  *
- * @param timeNanos consensus time at which they were looked up
- * @param more whether others follow the last one
+ * @param timeNanos the consensus time of the query
+ * @param more whether further effects follow
  */
 public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean more) {
-  /** Whatever their payloads are, a page is not much larger than this. */
+  /** No more effects are added once a page exceeds this size. */
   private static final int BYTES_MAX = 256 << 10;
 
   private static final int EFFECTS_MAX = 1000;
 
   /**
-   * Asks for those after an origin.
+   * A request for the effects after an origin.
    *
-   * @param deadOnly whether only dead letters are wanted
+   * @param deadOnly whether to return only dead letters
    */
   public record Query(Origin after, boolean deadOnly) implements Question {
-    /** As it is sent. */
+    /** Encodes this request. */
     public byte[] encode() {
       return after.writeTo(new ByteWriter()).putByte(deadOnly ? 1 : 0).toBytes();
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is something else
+     * @throws IllegalArgumentException if the input is malformed
      */
     public static Query decode(byte[] bytes) {
       var in = new ByteReader<>(bytes, FrozenOutbox.MALFORMED);
@@ -59,9 +59,9 @@ public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean mo
   }
 
   /**
-   * Reads the answer to a {@link Query}.
+   * Decodes the response to a {@link Query}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the input is malformed
    */
   public static EffectPage decode(byte[] answer) {
     var in = new ByteReader<>(answer, FrozenOutbox.MALFORMED);

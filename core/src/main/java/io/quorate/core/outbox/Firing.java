@@ -6,7 +6,8 @@ import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 
 /**
- * Payload of the record by which a leader fires one timer. Whether it fires is decided at apply.
+ * The payload of a leader's command to fire a timer. Whether the timer fires is decided when the
+ * command is applied.
  *
  * <pre>
  * offset  bytes
@@ -18,15 +19,15 @@ import io.quorate.core.log.Bytes;
 public record Firing(long dueNanos, Origin origin) {
   private static final int BYTES = 20;
 
-  /** As it is logged. */
+  /** Encodes the payload. */
   public byte[] encode() {
     return origin.writeTo(new ByteWriter(BYTES).putLong(dueNanos)).toBytes();
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the input is malformed
    */
   public static Firing decode(byte[] bytes) {
     if (bytes.length != BYTES) {

@@ -7,15 +7,16 @@ import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 
 /**
- * The content of an {@link Outbox} at one slot; immutable.
+ * An immutable copy of an {@link Outbox} at one slot.
  *
- * <p>As a sequence of records: first that of 4 bytes number of timers and 4 bytes number of
- * effects, then those. Texts and bytes have 4 bytes of length before them.
+ * <p>It is encoded as a sequence of records. The first holds the number of timers and the number of
+ * effects, in 4 bytes each. The timers and effects follow. Strings and byte arrays have a 4-byte
+ * length prefix.
  *
  * <pre>
  * timer: 8 bytes index and 4 ordinal of its origin, 8 due time, name, command
  * effect: 8 bytes index and 4 ordinal of its origin, 8 when it was emitted, 4 failures,
- *         8 not before, 1 whether it is a dead letter, trouble, type, key, payload
+ *         8 not before, 1 whether it is a dead letter, last error, type, key, payload
  * </pre>
  */
 public final class FrozenOutbox {
@@ -30,12 +31,12 @@ public final class FrozenOutbox {
     this.effects = effects;
   }
 
-  /** Number of records. */
+  /** Returns the number of records. */
   public int count() {
     return 1 + timers.length + effects.length;
   }
 
-  /** One record, encoded. */
+  /** Encodes the record at the given position. */
   public byte[] record(int ordinal) {
     ByteWriter out = new ByteWriter();
     if (ordinal == 0) {
@@ -91,16 +92,16 @@ public final class FrozenOutbox {
     return timer;
   }
 
-  /** Takes the records in their order, and makes an {@link Outbox} of them. */
+  /** Rebuilds an {@link Outbox} from its records, in order. */
   public static final class Loader {
     private final Outbox outbox = new Outbox();
     private int timersLeft;
     private int effectsLeft;
 
     /**
-     * Begins with the first record.
+     * Creates a loader from the first record.
      *
-     * @throws IllegalArgumentException if it is something else; so do the other methods
+     * @throws IllegalArgumentException if the record is malformed
      */
     public Loader(byte[] first) {
       var in = new ByteReader<>(first, MALFORMED);
@@ -109,12 +110,16 @@ public final class FrozenOutbox {
       in.end();
     }
 
-    /** Whether there are more. */
+    /** Returns true if more records are expected. */
     public boolean wantsMore() {
       return timersLeft > 0 || effectsLeft > 0;
     }
 
-    /** Takes the next one. */
+    /**
+     * Loads the next record.
+     *
+     * @throws IllegalArgumentException if the record is malformed
+     */
     public void load(byte[] record) {
       if (timersLeft > 0) {
         timersLeft--;
@@ -125,7 +130,7 @@ public final class FrozenOutbox {
       }
     }
 
-    /** All of them. */
+    /** Returns the rebuilt outbox. */
     public Outbox outbox() {
       return outbox;
     }

@@ -7,10 +7,10 @@ import io.quorate.core.log.ByteWriter;
 import java.util.Comparator;
 
 /**
- * What a timer, an effect or an event comes from, which names it for ever.
+ * The permanent id of a timer, side effect or event.
  *
- * @param index of the command that asked for it
- * @param ordinal of this request among those of the command, from 0
+ * @param index the index of the command that created it
+ * @param ordinal its position among that command's requests, starting at 0
  */
 public record Origin(long index, int ordinal) implements Comparable<Origin> {
   private static final Comparator<Origin> ORDER =
@@ -21,16 +21,16 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
     return ORDER.compare(this, other);
   }
 
-  /** As operators type it: {@code 4711.0}. */
+  /** Returns the form that operators use, such as {@code 4711.0}. */
   @Override
   public String toString() {
     return index + "." + ordinal;
   }
 
   /**
-   * Reads what {@link #toString} wrote.
+   * Parses the result of {@link #toString}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Origin parse(String text) {
     int dot = text.indexOf('.');
@@ -43,7 +43,7 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
         }
       }
     } catch (NumberFormatException e) {
-      // falls through to the sentence for all of them
+      // Reported below.
     }
     throw new IllegalArgumentException(
         "\"" + text + "\" names no effect: they look like 4711.0, see admin effects list");

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers and effects of a group: what commands asked for, and what became of it. Same entries, same
- * content, whatever the replica. Confined to the thread that applies.
+ * The pending timers and side effects of a group. The same entries produce the same content on
+ * every replica. Confined to the apply loop.
  */
 public final class Outbox {
   private static final byte[] NOTHING = {};
@@ -19,23 +19,26 @@ public final class Outbox {
   private final WaitingEffects effects = new WaitingEffects();
   private long effectChanges;
 
-  /** Applies commands of the state machine within the record that is being applied. */
+  /** Runs a state machine command as part of the record being applied. */
   public interface Commands {
-    /** Its result is dropped; what it throws is counted like that of any other. */
+    /**
+     * Executes the command and discards its result. A failure is counted like any other command
+     * failure.
+     */
     void execute(byte[] command);
   }
 
-  /** The timers. */
+  /** Returns the pending timers. */
   public Timers timers() {
     return timers;
   }
 
-  /** The effects. */
+  /** Returns the pending side effects. */
   public WaitingEffects effects() {
     return effects;
   }
 
-  /** Changes with every change of the effects. */
+  /** Returns a counter that increases whenever the side effects change. */
   public long effectChanges() {
     return effectChanges;
   }
@@ -57,17 +60,17 @@ public final class Outbox {
     effectChanges++;
   }
 
-  /** The text as it comes back from a snapshot: half of a surrogate pair does not. */
+  /** Replaces unpaired surrogates, so that the text is the same after a snapshot is restored. */
   private static String whole(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 
   /**
-   * Applies a record of the kinds {@code TIMER} and {@code EFFECT}.
+   * Applies a {@code TIMER} or {@code EFFECT} record.
    *
-   * @param timeNanos of the record
-   * @return what its proposer is told
-   * @throws IllegalArgumentException if the payload is not well-formed
+   * @param timeNanos the consensus time of the record
+   * @return the result for the proposer
+   * @throws IllegalArgumentException if the payload is malformed
    */
   public byte[] apply(CommandKind kind, byte[] payload, long timeNanos, Commands commands) {
     return kind == CommandKind.TIMER
@@ -75,7 +78,10 @@ public final class Outbox {
         : settle(Settlement.decode(payload), timeNanos, commands);
   }
 
-  /** How many nanoseconds too early it came; nothing if it fired, or means no timer any more. */
+  /**
+   * Fires a timer. Returns the remaining nanoseconds if it is not yet due, or an empty array if it
+   * fired or no longer exists.
+   */
   private byte[] fire(Firing firing, long timeNanos, Commands commands) {
     Timer timer = timers.find(firing);
     if (timer == null) {
@@ -91,7 +97,7 @@ public final class Outbox {
     return NOTHING;
   }
 
-  /** One byte: whether there was such an effect, and it was not too late. */
+  /** Applies a settlement. Returns one byte: 1 if it changed an effect, otherwise 0. */
   private byte[] settle(Settlement settlement, long timeNanos, Commands commands) {
     WaitingEffect effect = effects.get(settlement.origin());
     WaitingEffect next = effect == null ? null : next(effect, settlement, timeNanos);
@@ -110,12 +116,12 @@ public final class Outbox {
     return new byte[] {1};
   }
 
-  /** What the proposer of a {@link Settlement} is told if it changes nothing. */
+  /** Returns the result of a {@link Settlement} that changes nothing. */
   public static byte[] noSuchEffect() {
     return new byte[] {0};
   }
 
-  /** What becomes of an effect; null: it is over. */
+  /** Returns the next state of an effect, or null if it is removed. */
   private static @Nullable WaitingEffect next(
       WaitingEffect effect, Settlement settlement, long timeNanos) {
     return switch (settlement) {
@@ -131,12 +137,12 @@ public final class Outbox {
     };
   }
 
-  /** Two leaders may have made the same attempt; it counts once. */
+  /** Returns true if this attempt is the next to count. Two leaders may report the same attempt. */
   private static boolean isNext(WaitingEffect effect, int attempt) {
     return !effect.dead() && attempt == effect.failures() + 1;
   }
 
-  /** The present content, for snapshots; null if there is none. */
+  /** Returns a copy for a snapshot, or null if the outbox is empty. */
   public @Nullable FrozenOutbox freeze() {
     return timers.size() == 0 && effects.size() == 0
         ? null

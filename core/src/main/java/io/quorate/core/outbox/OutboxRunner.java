@@ -25,23 +25,23 @@ import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the effects done, on the leader only. Before each burst it asks its own replica which are
- * due, by a linearizable read: once that is answered this replica has applied everything up to its
- * take-over and proved that it leads. What came of an attempt goes through the log; until that is
- * applied the effect is not attempted again here.
+ * Runs side effects on the leader. It finds the due effects with a linearizable read on its own
+ * replica, which confirms the leadership and shows that all entries up to the takeover are applied.
+ * The outcome of each attempt is logged, and this replica does not retry the effect until that
+ * outcome is applied.
  *
- * <p>A leader that was replaced may have a call under way that nobody can take back: for that there
- * are the key and the fence.
+ * <p>A deposed leader may still have a call in flight that cannot be cancelled. The idempotency key
+ * and the fencing token let receivers handle that.
  */
 public final class OutboxRunner implements Actor {
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** What the runner needs of its replica. */
+  /** The replica operations that the runner uses. */
   public interface Replica {
-    /** Asks by a linearizable read. */
+    /** Runs a query as a linearizable read. */
     void ask(Question question, ReplySink sink, long tag);
 
-    /** Offers a record for the log. */
+    /** Submits a command to the log. */
     void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag);
   }
 
@@ -49,10 +49,10 @@ public final class OutboxRunner implements Actor {
     /** An attempt ended. */
     record Ended(Origin origin, long epoch, Settlement settlement) implements Report {}
 
-    /** What came of it was applied, or has to be said again. */
+    /** The outcome of an attempt was applied, or must be resubmitted. */
     record Settled(Origin origin, long epoch, boolean applied) implements Report {}
 
-    /** The read was answered, or refused: null. */
+    /** The read completed. The answer is null if it failed. */
     record Asked(long epoch, @Nullable DueEffects answer) implements Report {}
   }
 
@@ -86,11 +86,11 @@ public final class OutboxRunner implements Actor {
   private ActorHost.@Nullable Handle handle;
 
   /**
-   * Makes one that has nothing to do yet.
+   * Creates an idle runner.
    *
-   * @param role the last change of it
-   * @param changes see {@link Outbox#effectChanges}, of the state applied last
-   * @param commandBytesMax the most that a record may hold
+   * @param role supplies the latest role
+   * @param changes supplies {@link Outbox#effectChanges} of the applied state
+   * @param commandBytesMax the maximum payload size of a command
    */
   public OutboxRunner(
       GroupId group,
@@ -107,13 +107,13 @@ public final class OutboxRunner implements Actor {
     this.answerBytesMax = commandBytesMax - Settlement.DONE_BYTES;
   }
 
-  /** From now on it has turns. */
+  /** Starts the runner with its actor handle. */
   public void begin(ActorHost.Handle own) {
     handle = own;
     own.wake();
   }
 
-  /** The role changed, or effects did. Any thread. */
+  /** Signals that the role or the effects have changed. Thread-safe. */
   public void wake() {
     ActorHost.Handle own = handle;
     if (own != null) {
@@ -182,7 +182,7 @@ public final class OutboxRunner implements Actor {
     }
   }
 
-  /** Tells the log what came of an attempt. Said twice it changes nothing more. */
+  /** Submits the outcome of an attempt to the log. Duplicates have no effect. */
   private void say(Origin origin, Busy effect) {
     Settlement settlement = effect.settlement;
     if (settlement == null || effect.saying) {
@@ -204,13 +204,13 @@ public final class OutboxRunner implements Actor {
         .forEach((type, options) -> {
           int ofType = attempted.getOrDefault(type, 0);
           if (ofType < options.atOnce()) {
-            wanted.put(type, options.atOnce() + ofType); // those under way are among the due
+            wanted.put(type, options.atOnce() + ofType); // Effects in progress are still due.
           }
         });
     moreAtNanos = Long.MAX_VALUE;
     changesSeen = changes.getAsLong();
     if (wanted.isEmpty()) {
-      return; // once one of them has ended the effects are others
+      return; // A completed attempt triggers the next query.
     }
     asking = true;
     DueEffects question = new DueEffects(wanted);
@@ -222,7 +222,10 @@ public final class OutboxRunner implements Actor {
         0);
   }
 
-  /** The read proved leadership under an epoch only if that one leads before and after it. */
+  /**
+   * Returns true if this replica leads in the epoch. A read confirms that epoch only if this holds
+   * both before and after it.
+   */
   private boolean leads(long under) {
     RoleChange present = role.get();
     return present.role() == Role.LEADER && present.epoch() == under;
@@ -292,7 +295,7 @@ public final class OutboxRunner implements Actor {
             });
   }
 
-  /** Another leads, or nobody: what is under way here is no longer this replica's business. */
+  /** Cancels all attempts because this replica is no longer the leader. */
   public void stop() {
     List<Busy> stopped = new ArrayList<>(busy.values());
     busy.clear();
@@ -305,7 +308,7 @@ public final class OutboxRunner implements Actor {
     }
   }
 
-  /** Whether a call had a result. */
+  /** Receives whether a call succeeded. */
   private interface Listener {
     void ended(boolean withResult);
   }

@@ -5,20 +5,20 @@ package io.quorate.core.outbox;
 import java.util.SortedMap;
 
 /**
- * How much waits in an {@link Outbox}, for operators; immutable.
+ * Immutable statistics of an {@link Outbox}.
  *
- * @param oldestNanos consensus time at which the oldest waiting effect was emitted
+ * @param oldestNanos the consensus time at which the oldest waiting effect was emitted
  */
 public record OutboxSummary(int timers, int waiting, int dead, long oldestNanos) {
-  /** Of a group that uses none of it. */
+  /** The summary of an empty outbox. */
   public static final OutboxSummary EMPTY = new OutboxSummary(0, 0, 0, Long.MAX_VALUE);
 
-  /** Whether there are effects, dead letters included. */
+  /** Returns true if there are any effects, including dead letters. */
   public boolean hasEffects() {
     return waiting > 0 || dead > 0;
   }
 
-  /** The next one; this one if nothing changed. */
+  /** Returns the summary of an outbox, reusing this instance if nothing has changed. */
   public OutboxSummary of(Outbox outbox) {
     WaitingEffects effects = outbox.effects();
     if (outbox.timers().size() == 0 && effects.size() == 0) {
@@ -30,7 +30,7 @@ public record OutboxSummary(int timers, int waiting, int dead, long oldestNanos)
     return next.equals(this) ? this : next;
   }
 
-  /** Adds to the counters of a replica what is not zero. */
+  /** Adds the non-zero statistics to a replica's counters. */
   public void count(SortedMap<String, Long> counters, long timeNanos) {
     if (timers > 0) {
       counters.put("timers", (long) timers);

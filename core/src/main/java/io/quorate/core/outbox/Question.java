@@ -7,6 +7,6 @@ import io.quorate.api.statemachine.QueryContext;
 /** A read of timers and effects instead of the user's state machine. */
 @FunctionalInterface
 public interface Question {
-  /** Answers it, between two entries; called by the thread that applies. */
+  /** Runs the query. The apply loop calls this between entries. */
   byte[] answer(Outbox outbox, QueryContext now);
 }

@@ -7,47 +7,47 @@ import io.quorate.core.log.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Payload of a record that says what became of an effect, or what an operator wants of it. One that
- * comes too late changes nothing.
+ * The payload of a command that records the outcome of a side effect, or an operator's action on
+ * it. An outdated settlement changes nothing.
  */
 public sealed interface Settlement {
-  /** What {@link Done} takes beside the answer. */
+  /** The encoded size of {@link Done}, excluding the answer. */
   int DONE_BYTES = 17;
 
-  /** The effect that it is about. */
+  /** Returns the id of the effect. */
   Origin origin();
 
   /**
-   * It is done.
+   * The effect succeeded.
    *
-   * @param answer command of the state machine, applied in the same step; null if there is none
+   * @param answer a state machine command to apply in the same step, or null
    */
   record Done(Origin origin, byte @Nullable [] answer) implements Settlement {}
 
   /**
-   * An attempt failed, and there is to be another.
+   * An attempt failed, and the effect will be retried.
    *
-   * @param attempt which one, so that it is counted once
-   * @param pauseNanos from the time of this record
+   * @param attempt the attempt number, which prevents counting it twice
+   * @param pauseNanos the retry delay, measured from the time of this record
    */
   record Failed(Origin origin, int attempt, long pauseNanos, String trouble)
       implements Settlement {}
 
-  /** An attempt failed, and was the last. */
+  /** The last attempt failed, and the effect becomes a dead letter. */
   record Died(Origin origin, int attempt, String trouble) implements Settlement {}
 
-  /** An operator wants it attempted, at once and as often as a new one. */
+  /** An operator retries the effect immediately and resets its attempt count. */
   record Again(Origin origin) implements Settlement {}
 
-  /** An operator wants it forgotten. */
+  /** An operator discards the effect. */
   record Dropped(Origin origin) implements Settlement {}
 
-  /** Whether this is an operator's to say. */
+  /** Returns true if the payload is an operator's action. */
   static boolean isOperators(byte[] payload, int offset, int length) {
     return length > 0 && (payload[offset] == Numbers.AGAIN || payload[offset] == Numbers.DROPPED);
   }
 
-  /** As it is logged: a number of the kind, the origin, and its own fields. */
+  /** Encodes the type byte, the origin and the type's own fields. */
   default byte[] encode() {
     ByteWriter out = origin().writeTo(new ByteWriter().putByte(Numbers.of(this)));
     return switch (this) {
@@ -65,9 +65,9 @@ public sealed interface Settlement {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the input is malformed
    */
   static Settlement decode(byte[] payload) {
     var in = new ByteReader<>(payload, FrozenOutbox.MALFORMED);
@@ -92,7 +92,7 @@ public sealed interface Settlement {
     return text.length() <= most ? text : text.substring(0, most);
   }
 
-  /** First byte of each; part of the log format. */
+  /** The type bytes, which are part of the log format. */
   final class Numbers {
     private static final byte DONE = 1;
     private static final byte ANSWERED = 2;

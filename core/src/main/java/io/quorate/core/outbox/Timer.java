@@ -5,13 +5,13 @@ package io.quorate.core.outbox;
 import java.util.Comparator;
 
 /**
- * A command that is to be applied at a time.
+ * A command scheduled for a later time.
  *
- * @param name given by the state machine
- * @param dueNanos consensus time before which it is not applied
+ * @param name the name chosen by the state machine
+ * @param dueNanos the earliest consensus time at which it is applied
  */
 public record Timer(String name, Origin origin, long dueNanos, byte[] command) {
-  /** The order in which they are applied. */
+  /** The order in which timers fire. */
   static final Comparator<Timer> ORDER =
       Comparator.comparingLong(Timer::dueNanos).thenComparing(Timer::origin);
 }

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of a group, one for each name. Invariant: both collections hold the same ones. */
+/** The timers of a group, with unique names. Invariant: both collections hold the same timers. */
 public final class Timers {
-  /** Most at a time. */
+  /** The maximum number of pending timers. */
   static final int MAX = 1_000_000;
 
   private static final int NAME_CHARS_MAX = 256;
@@ -18,7 +18,7 @@ public final class Timers {
   private final TreeMap<String, Timer> byName = new TreeMap<>();
   private final TreeSet<Timer> byTime = new TreeSet<>(Timer.ORDER);
 
-  /** Sets a timer, in place of one of the same name. */
+  /** Adds a timer, replacing any with the same name. */
   void put(Timer timer) {
     if (timer.name().length() > NAME_CHARS_MAX) {
       throw new IllegalArgumentException(
@@ -37,20 +37,20 @@ public final class Timers {
     byTime.add(timer);
   }
 
-  /** Forgets a timer; false if there is none of that name. */
+  /** Removes a timer. Returns false if there is none with that name. */
   boolean cancel(String name) {
     Timer cancelled = byName.remove(name);
     return cancelled != null && byTime.remove(cancelled);
   }
 
-  /** The timer that a firing means; null if it was replaced, cancelled or fired before. */
+  /** Returns the timer for a firing, or null if it was replaced, cancelled or already fired. */
   @Nullable Timer find(Firing firing) {
     Timer like = new Timer("", firing.origin(), firing.dueNanos(), new byte[0]);
     Timer found = byTime.ceiling(like);
     return found != null && Timer.ORDER.compare(found, like) == 0 ? found : null;
   }
 
-  /** Firings for the timers whose time has come, in their order. */
+  /** Returns firings for up to {@code most} due timers, in order. */
   public List<Firing> due(long timeNanos, int most) {
     List<Firing> due = new ArrayList<>();
     for (Timer timer : byTime) {
@@ -62,17 +62,17 @@ public final class Timers {
     return due;
   }
 
-  /** Consensus time of the first; the end of time if there is none. */
+  /** Returns the consensus time of the next timer, or {@code Long.MAX_VALUE} if there is none. */
   public long nextNanos() {
     return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().dueNanos();
   }
 
-  /** How many there are. */
+  /** Returns the number of timers. */
   public int size() {
     return byName.size();
   }
 
-  /** All of them, as of now. */
+  /** Returns all timers in a new array. */
   Timer[] toArray() {
     return byTime.toArray(Timer[]::new);
   }

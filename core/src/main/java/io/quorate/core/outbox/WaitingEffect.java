@@ -6,13 +6,13 @@ import io.quorate.api.GroupId;
 import io.quorate.api.effect.Effect;
 
 /**
- * An effect that is not done yet.
+ * A pending side effect.
  *
- * @param emittedNanos consensus time of the command that emitted it
- * @param failures attempts that failed since it was emitted, or since an operator wanted more
- * @param notBeforeNanos consensus time of the next attempt
- * @param dead whether no further attempt is made unless an operator asks for it
- * @param trouble why the last attempt failed; empty if none did
+ * @param emittedNanos the consensus time of the command that emitted it
+ * @param failures the number of failed attempts since it was emitted or retried by an operator
+ * @param notBeforeNanos the earliest consensus time of the next attempt
+ * @param dead whether it is a dead letter, which only an operator can retry
+ * @param trouble the reason for the last failure, or empty if there was none
  */
 public record WaitingEffect(
     Origin origin,
@@ -25,12 +25,12 @@ public record WaitingEffect(
 
   static final int TROUBLE_CHARS_MAX = 256;
 
-  /** One that was just emitted. */
+  /** Returns a newly emitted effect. */
   static WaitingEffect of(Origin origin, long timeNanos, Effect effect) {
     return new WaitingEffect(origin, timeNanos, effect, 0, timeNanos, false, "");
   }
 
-  /** Stands behind all that are due at a time, for searches. */
+  /** Returns a search key that sorts after all effects due at the given time. */
   static WaitingEffect lastAt(long timeNanos) {
     Origin last = new Origin(Long.MAX_VALUE, Integer.MAX_VALUE);
     return new WaitingEffect(last, 0, Effect.of("none", new byte[0]), 0, timeNanos, false, "");
@@ -55,8 +55,8 @@ public record WaitingEffect(
   }
 
   /**
-   * What receivers know it by. The time keeps it apart from the effects of an earlier group of the
-   * same name, whose commands had the same indices.
+   * Returns the key with which receivers detect duplicates. It includes the time, because an
+   * earlier group of the same name may have used the same indexes.
    */
   public String idempotencyKey(GroupId group) {
     return group + "/" + origin + "-" + Long.toString(emittedNanos, Character.MAX_RADIX);

@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effects of a group that are not done yet, dead letters among them.
+ * The pending side effects of a group, including dead letters.
  *
- * <p>Effects of one type and key form a line, of which only the first may be attempted; those
- * without a key are each a line of their own. Dead letters stand in no line, so they hold up
- * nobody. Invariant: {@link #ready} holds the first of each line.
+ * <p>Effects with the same type and key form a queue, and only its head may be attempted. An effect
+ * without a key is a queue of its own. Dead letters are in no queue, so they block nothing.
+ * Invariant: {@link #ready} holds the head of each queue.
  */
 public final class WaitingEffects {
-  /** Most at a time, dead letters included. */
+  /** The maximum number of effects, including dead letters. */
   static final int MAX = 1_000_000;
 
   private record Line(String type, String key) {
@@ -35,7 +35,7 @@ public final class WaitingEffects {
   private final TreeMap<Line, TreeSet<Origin>> lines = new TreeMap<>(Line.ORDER);
   private final TreeMap<String, TreeSet<WaitingEffect>> ready = new TreeMap<>();
 
-  /** Adds one that is not there. */
+  /** Adds an effect, which must not be present. */
   void add(WaitingEffect effect) {
     if (all.size() >= MAX) {
       throw new IllegalStateException(MAX + " effects wait, the most that may");
@@ -47,12 +47,12 @@ public final class WaitingEffects {
     }
   }
 
-  /** The effect with this origin; null if it is done, or was never there. */
+  /** Returns the effect with this origin, or null if it is completed or unknown. */
   public @Nullable WaitingEffect get(Origin origin) {
     return all.get(origin);
   }
 
-  /** Forgets one that is there. */
+  /** Removes an effect, which must be present. */
   void remove(WaitingEffect effect) {
     all.remove(effect.origin());
     if (alive.remove(effect.origin())) {
@@ -60,7 +60,7 @@ public final class WaitingEffects {
     }
   }
 
-  /** Puts one in the place of its former self. */
+  /** Replaces an effect with its updated state. */
   void replace(WaitingEffect former, WaitingEffect next) {
     remove(former);
     add(next);
@@ -77,7 +77,7 @@ public final class WaitingEffects {
     Origin first = waiting.isEmpty() ? null : waiting.first();
     waiting.add(effect.origin());
     if (waiting.first().equals(effect.origin())) {
-      if (first != null) { // an older one came back, such as a dead letter
+      if (first != null) { // An older effect, such as a retried dead letter, is the new head.
         unready(existing(first));
       }
       ready(effect).add(effect);
@@ -128,7 +128,9 @@ public final class WaitingEffects {
     return part;
   }
 
-  /** Those of a type that may be attempted now, the longest due first. */
+  /**
+   * Returns up to {@code most} effects of a type that may be attempted now, ordered by due time.
+   */
   public List<WaitingEffect> due(String type, long timeNanos, int most) {
     List<WaitingEffect> due = new ArrayList<>();
     TreeSet<WaitingEffect> ofType = ready.get(type);
@@ -144,8 +146,8 @@ public final class WaitingEffects {
   }
 
   /**
-   * Consensus time at which the next effect of a type may be attempted that may not be now; the end
-   * of time if there is none.
+   * Returns the next consensus time after {@code timeNanos} at which an effect of this type becomes
+   * due, or {@code Long.MAX_VALUE} if there is none.
    */
   public long nextNanos(String type, long timeNanos) {
     TreeSet<WaitingEffect> ofType = ready.get(type);
@@ -153,33 +155,38 @@ public final class WaitingEffects {
     return next == null ? Long.MAX_VALUE : next.notBeforeNanos();
   }
 
-  /** All, dead letters included. */
+  /** Returns the number of effects, including dead letters. */
   int size() {
     return all.size();
   }
 
-  /** Dead letters. */
+  /** Returns the number of dead letters. */
   public int dead() {
     return all.size() - alive.size();
   }
 
-  /** Those that will be attempted, or are. */
+  /** Returns the number of effects that are waiting or in progress. */
   public int waiting() {
     return alive.size();
   }
 
-  /** When the oldest that is no dead letter was emitted; the end of time if there is none. */
+  /**
+   * Returns when the oldest effect was emitted, ignoring dead letters, or {@code Long.MAX_VALUE} if
+   * there is none.
+   */
   public long oldestNanos() {
     return alive.isEmpty() ? Long.MAX_VALUE : existing(alive.first()).emittedNanos();
   }
 
-  /** Those after an origin, in their order; to be looked at before the next change. */
+  /**
+   * Returns the effects after an origin, in order. The result is valid only until the next change.
+   */
   Iterable<WaitingEffect> after(Origin origin, boolean deadOnly) {
     Collection<WaitingEffect> later = all.tailMap(origin, false).values();
     return deadOnly ? later.stream().filter(WaitingEffect::dead).toList() : later;
   }
 
-  /** All of them, as of now. */
+  /** Returns all effects in a new array. */
   WaitingEffect[] toArray() {
     return all.values().toArray(WaitingEffect[]::new);
   }

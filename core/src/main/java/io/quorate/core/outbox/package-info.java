@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What commands asked for and is not done yet: timers, and effects on the world outside.
- * Part of the replicated state, moved forward by committed entries alone; and the leader's part
- * that has it done.
+ * Internal: The pending timers and side effects that commands have requested, and the runner that
+ * executes side effects on the leader. The outbox is replicated state, changed only by committed
+ * entries.
  *
  * <p>Starting point: {@link io.quorate.core.outbox.Outbox}.
  */

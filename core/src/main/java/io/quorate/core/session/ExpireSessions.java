@@ -5,9 +5,9 @@ package io.quorate.core.session;
 import io.quorate.core.log.Bytes;
 
 /**
- * Payload of {@link io.quorate.core.log.CommandKind#EXPIRE_SESSIONS}: 8 bytes of consensus time.
- * Sessions whose time is over at that instant end, unless a sign of life came before this command.
- * The result is the number of sessions that ended, in 8 bytes.
+ * The payload of {@link io.quorate.core.log.CommandKind#EXPIRE_SESSIONS}: an 8-byte cutoff in
+ * consensus time. Sessions whose deadline is at or before the cutoff expire, unless they were
+ * renewed earlier in the log. The result is the number of expired sessions, in 8 bytes.
  */
 public final class ExpireSessions {
   private ExpireSessions() {}

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 
 /**
- * The content of a {@link SessionTable} at one slot; immutable. To be used by one thread at a time,
- * beside the table's own.
+ * The content of a {@link SessionTable} at one slot. One thread at a time may read it while the
+ * table continues to change.
  */
 public final class FrozenSessions {
   private final byte[] header;
@@ -23,7 +23,7 @@ public final class FrozenSessions {
   }
 
   /**
-   * What all sessions share, encoded.
+   * Returns the encoded header of the table.
    *
    * <pre>
    * offset  bytes
@@ -37,12 +37,12 @@ public final class FrozenSessions {
     return header;
   }
 
-  /** Number of sessions. */
+  /** Returns the number of sessions. */
   public int count() {
     return rows.length;
   }
 
-  /** One session, encoded; ascending by id. */
+  /** Encodes the session at the given position in id order. */
   public byte[] session(int ordinal) {
     return SessionCodec.encode(row(ordinal), true);
   }
@@ -59,7 +59,7 @@ public final class FrozenSessions {
 
   private Session row(int ordinal) {
     if (!sorted) {
-      // Not at the cut: the thread that applies is not to wait for it.
+      // Sort lazily, so that the apply loop does not pay for it.
       Arrays.sort(rows, Comparator.comparingLong(row -> row.id));
       sorted = true;
     }

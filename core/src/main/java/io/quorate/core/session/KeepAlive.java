@@ -5,8 +5,8 @@ package io.quorate.core.session;
 import io.quorate.core.log.Bytes;
 
 /**
- * Payload of {@link io.quorate.core.log.CommandKind#KEEP_ALIVE}: session ids of 8 bytes each. Its
- * result has the same form and names those among them that the group does not know (any more).
+ * The payload of {@link io.quorate.core.log.CommandKind#KEEP_ALIVE}: a list of 8-byte session ids.
+ * The result has the same format, and lists the ids that are unknown or expired.
  */
 public final class KeepAlive {
   private KeepAlive() {}

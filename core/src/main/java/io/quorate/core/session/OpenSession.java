@@ -9,7 +9,7 @@ import io.quorate.core.log.Bytes;
 import java.util.Arrays;
 
 /**
- * Payload of {@link io.quorate.core.log.CommandKind#OPEN_SESSION}.
+ * The payload of {@link io.quorate.core.log.CommandKind#OPEN_SESSION}.
  *
  * <pre>
  * offset  bytes
@@ -18,13 +18,12 @@ import java.util.Arrays;
  *      2      1  1: the result is to include the group id; earlier releases ignore this
  *      3      5  zero
  *      8     16  nonce
- *     24      8  nanoseconds of silence after which the session expires
+ *     24      8  inactivity timeout in nanoseconds
  * </pre>
  *
- * @param nonce drawn by the client, once for all attempts to open this session
- * @param order order in which the session's commands take effect
- * @param ttlNanos consensus time without a sign of life after which the session may expire;
- *     positive
+ * @param nonce a random value that the client uses for all attempts to open this session
+ * @param order the order in which the session's commands take effect
+ * @param ttlNanos the inactivity timeout in consensus time, which must be positive
  */
 public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos) {
   /** Length of the payload. */
@@ -37,7 +36,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   private static final int TTL_AT = 24;
   private static final int RESULT_BYTES = 2 * Long.BYTES;
 
-  /** Refuses a session that could never live. */
+  /** Checks that the timeout is positive. */
   public OpenSession {
     if (ttlNanos <= 0) {
       throw new IllegalArgumentException(
@@ -46,10 +45,10 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   }
 
   /**
-   * What a session became.
+   * The result of opening a session.
    *
-   * @param session its id
-   * @param ttlNanos silence that it survives, chosen by the client or by the group
+   * @param session the session id
+   * @param ttlNanos the inactivity timeout, chosen by the client or by the group
    * @param group the id of the group that opened it
    */
   public record Opened(long session, long ttlNanos, GroupIdentity group) {
@@ -60,14 +59,14 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   }
 
   /**
-   * The request of a client that wants a session with these options. One that leaves the expiry to
-   * the group has 0 in its place, which the leader's door replaces before it is logged.
+   * Encodes a client's request. A timeout of 0 selects the group's default, which the leader fills
+   * in before logging the request.
    */
   public static byte[] request(Nonce nonce, SessionOptions options) {
     return askingForGroup(encode(nonce, options.order(), options.expireAfter().toNanos()));
   }
 
-  /** Returns the request of a client that looks for this session again. */
+  /** Encodes a request that looks up this session by its nonce. */
   public byte[] request() {
     return askingForGroup(encode());
   }
@@ -82,12 +81,12 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
     return payload[WANTS_GROUP_AT] == 1;
   }
 
-  /** Whether a client's request leaves the expiry to the group. */
+  /** Returns true if a request selects the group's default timeout. */
   public static boolean leavesExpiryOpen(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == BYTES && Bytes.getLong(payload, offset + TTL_AT) == 0;
   }
 
-  /** A copy of a client's request, with the expiry that the group chose. */
+  /** Returns a copy of a request with the timeout filled in. */
   public static byte[] withExpiry(byte[] payload, int offset, long ttlNanos) {
     byte[] decided = Arrays.copyOfRange(payload, offset, offset + BYTES);
     Bytes.putLong(decided, TTL_AT, ttlNanos);
@@ -125,7 +124,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
         Bytes.getLong(payload, TTL_AT));
   }
 
-  /** What the result of an opening command holds. */
+  /** Decodes the result of opening a session. */
   public static Opened decodeResult(byte[] result) {
     boolean hasGroup = result.length == RESULT_BYTES + Long.BYTES;
     if (result.length != RESULT_BYTES && !hasGroup) {
@@ -143,7 +142,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
     return new ByteWriter().putLong(session).putLong(ttlNanos).putLong(group.value()).toBytes();
   }
 
-  /** Result of an opening command: the session id, and the silence that it survives. */
+  /** Encodes a result with the session id and timeout. */
   public static byte[] encodeResult(long session, long ttlNanos) {
     return new ByteWriter().putLong(session).putLong(ttlNanos).toBytes();
   }

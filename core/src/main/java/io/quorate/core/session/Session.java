@@ -13,10 +13,10 @@ final class Session {
   final long ttlNanos;
   final Window window;
 
-  /** The table's generation in which this row may be written to; older ones are frozen. */
+  /** The table generation in which this row is writable. Rows of older generations are frozen. */
   final int generation;
 
-  /** Consensus time of the last sign of life; never decreases. */
+  /** The consensus time of the last activity. It never decreases. */
   long lastActiveNanos;
 
   Session(
@@ -38,7 +38,7 @@ final class Session {
     this.generation = generation;
   }
 
-  /** A row of its own with the same content. */
+  /** Returns an independent copy for a new generation. */
   Session copy(int newGeneration) {
     return new Session(
         id, openedEpoch, nonce, order, ttlNanos, lastActiveNanos, window.copy(), newGeneration);
@@ -52,7 +52,10 @@ final class Session {
     lastActiveNanos = Math.max(lastActiveNanos, timeNanos);
   }
 
-  /** Consensus time at which the session may end, if all were silent since {@code graceNanos}. */
+  /**
+   * Returns the consensus time at which the session may expire. Inactivity before {@code
+   * graceNanos} does not count.
+   */
   long deadlineNanos(long graceNanos) {
     long from = Math.max(lastActiveNanos, graceNanos);
     long deadline = from + ttlNanos;

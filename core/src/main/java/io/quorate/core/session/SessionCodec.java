@@ -8,26 +8,26 @@ import io.quorate.core.session.Window.Kept;
 import java.util.Arrays;
 
 /**
- * Bytes of one session.
+ * Encodes and decodes one session.
  *
  * <pre>
  * offset  bytes
  *      0      8  id: index of the command that opened it
  *      8      8  epoch of that command
  *     16     16  nonce
- *     32      8  nanoseconds of silence after which it may expire
- *     40      8  consensus time of the last sign of life
+ *     32      8  inactivity timeout in nanoseconds
+ *     40      8  consensus time of the last activity
  *     48      8  acknowledged below
  *     56      8  highest sequence number executed
  *     64      4  order, see {@link OpenSession}
- *     68      4  number of commands remembered
- *     72         those, ascending, each:
+ *     68      4  number of cached outcomes
+ *     72         the outcomes in sequence order, each:
  *      0      8    sequence number
  *      8      8    index
  *     16      8    epoch
  *     24      4    1 = result, 2 = failure, 3 = executed, result dropped
  *     28      4    length of the result or of the failure's text
- *     32           that
+ *     32           the result or text
  * </pre>
  */
 final class SessionCodec {

@@ -3,24 +3,27 @@
 package io.quorate.core.session;
 
 /**
- * Bounds of the replicated session state. They decide what happens at apply, so they are part of
- * the group's state: equal on all replicas, and the same for the whole life of a group, since old
- * log entries may be applied again at any time. What an operator may change belongs at the leader's
- * door instead, where a command is refused before it is logged.
+ * The limits of the replicated session state. They affect how entries are applied, so they must be
+ * equal on all replicas. They must also never change for a group, because old entries can be
+ * replayed at any time. Configurable limits are instead enforced by the leader, before a command is
+ * logged.
  *
- * @param sessionsMax sessions that may be open at once
- * @param inFlightMax sequence numbers of a session, from the lowest unacknowledged one
- * @param keptBytesMax bytes of results kept for a session; beyond, only the fact is kept that a
- *     command was executed
- * @param resultBytesMax bytes of one result; a larger one becomes a failure of its command
+ * @param sessionsMax the maximum number of open sessions
+ * @param inFlightMax the size of a session's window, counted from the lowest unacknowledged
+ *     sequence number
+ * @param keptBytesMax the maximum size of cached results per session; above it, commands are
+ *     recorded as executed without their results
+ * @param resultBytesMax the maximum size of one result; a larger result fails its command
  */
 public record SessionLimits(
     int sessionsMax, int inFlightMax, int keptBytesMax, int resultBytesMax) {
 
-  /** What every group of this release uses; {@code sessionsMax} is above any sensible setting. */
+  /**
+   * The limits of every group in this release. {@code sessionsMax} exceeds any reasonable setting.
+   */
   public static final SessionLimits DEFAULT = new SessionLimits(1_000_000, 1_024, 1 << 20, 4 << 20);
 
-  /** Refuses bounds under which no session could do anything. */
+  /** Validates the limits. */
   public SessionLimits {
     require(sessionsMax >= 0, "sessionsMax", sessionsMax);
     require(inFlightMax >= 1 && inFlightMax <= 1 << 20, "inFlightMax", inFlightMax);

@@ -6,8 +6,8 @@ import io.quorate.core.check.Check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions by id: open addressing with linear probing, no boxing. Its layout depends on history and
- * is never part of the state; whoever iterates sorts by id.
+ * A hash map from id to session that uses linear probing and avoids boxing. Its layout depends on
+ * its history and is not replicated state, so callers that depend on order must sort by id.
  */
 final class SessionMap {
   private long[] ids = new long[16];
@@ -18,7 +18,7 @@ final class SessionMap {
     return size;
   }
 
-  /** Position of a session, or −1. */
+  /** Returns the position of a session, or -1 if it is absent. */
   int find(long id) {
     int mask = ids.length - 1;
     int at = hash(id) & mask;
@@ -31,7 +31,7 @@ final class SessionMap {
     return -1;
   }
 
-  /** The session at a position that {@link #find} returned. */
+  /** Returns the session at a position that {@link #find} returned. */
   Session at(int position) {
     Session session = rows[position];
     if (session == null) {
@@ -60,7 +60,7 @@ final class SessionMap {
     int mask = ids.length - 1;
     int at = (hole + 1) & mask;
     while (ids[at] != 0) {
-      // A row may fill the hole unless its home lies behind it.
+      // A row can move into the hole unless its hash position is after the hole.
       int fromHome = (at - hash(ids[at])) & mask;
       int fromHole = (at - hole) & mask;
       if (fromHome >= fromHole) {
@@ -75,7 +75,7 @@ final class SessionMap {
     size--;
   }
 
-  /** All sessions, in no particular order. */
+  /** Returns all sessions in no particular order. */
   Session[] toArray() {
     Session[] all = new Session[size];
     int count = 0;

@@ -13,49 +13,50 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may still repeat which command, and what to answer then: the replicated part of exactly-once.
- * A function of the log alone. Confined to the one thread that applies; only a {@link
- * FrozenSessions} may be read beside it.
+ * The replicated table that deduplicates session commands and caches their results, which provides
+ * exactly-once execution. Its content depends only on the log. It is confined to the apply loop;
+ * other threads may read only a {@link FrozenSessions}.
  *
- * <p>The rules, in the order in which {@link #begin} tries them:
+ * <p>{@link #begin} applies these rules in order:
  *
  * <ol>
- *   <li>a session that is not in the table ended, or never began: {@link Verdict#SESSION_EXPIRED}
- *   <li>any command of a session is a sign of life, and its acknowledgement drops results; it
- *       cannot acknowledge itself. A number that was acknowledged but never executed is one that
- *       the client gave up after a sure refusal: the session steps over it
- *   <li>below the acknowledgement: {@link Verdict#STALE_SEQUENCE}
- *   <li>executed before: the answer of that time, or {@link Verdict#RESULT_DROPPED}
- *   <li>in an ordered session, neither the one after the last executed nor the first that is not
- *       acknowledged: {@link Verdict#OUT_OF_ORDER}
- *   <li>too far above the acknowledgement: {@link Verdict#WINDOW_FULL}
- *   <li>otherwise {@link Verdict#EXECUTE}; {@link #executed} or {@link #failed} must follow
+ *   <li>An unknown session gets {@link Verdict#SESSION_EXPIRED}.
+ *   <li>The command renews its session, and its acknowledgement discards cached results. It cannot
+ *       acknowledge itself. A number that is acknowledged but was never executed has been abandoned
+ *       by the client, and is skipped.
+ *   <li>An acknowledged number gets {@link Verdict#STALE_SEQUENCE}.
+ *   <li>A duplicate gets the original response, or {@link Verdict#RESULT_DROPPED}.
+ *   <li>In an ordered session, any number but the first one after all executed and acknowledged
+ *       numbers gets {@link Verdict#OUT_OF_ORDER}.
+ *   <li>A number too far ahead of the acknowledgement gets {@link Verdict#WINDOW_FULL}.
+ *   <li>Any other command gets {@link Verdict#EXECUTE}. The caller must then call {@link #executed}
+ *       or {@link #failed}.
  * </ol>
  *
- * <p>Only a closing command, or an {@link ExpireSessions} command after the session's time is over,
- * takes a session away; a command that comes late but before that revives it. A full table refuses
- * new sessions rather than forget one.
+ * <p>A session is removed only by a close command, or by an {@link ExpireSessions} command after
+ * its deadline. Until then, even a late command renews it. A full table rejects new sessions
+ * instead of evicting old ones.
  *
- * <p>Invariants: at most {@code sessionsMax} rows by way of {@link #open}; one nonce per row and
- * back; no deadline is before {@link #earliestExpiryNanos}.
+ * <p>Invariants: {@link #open} never grows the table beyond {@code sessionsMax} rows; rows and
+ * nonces correspond one to one; no deadline is before {@link #earliestExpiryNanos}.
  */
 public final class SessionTable {
 
-  /** What to do with a command of a session. */
+  /** The decision for a session command. */
   public enum Verdict {
-    /** Execute it and tell the table the result. */
+    /** The command is new. The caller must execute it and record the result. */
     EXECUTE,
     /** Executed earlier; {@link #repeated()} has the result. */
     REPEATED_RESULT,
     /** Failed earlier; {@link #repeated()} has the text. */
     REPEATED_FAILURE,
-    /** Executed earlier; the result was too much to keep. */
+    /** Executed earlier, but the result did not fit in the cache. */
     RESULT_DROPPED,
-    /** The client itself no longer needs it. */
+    /** The client has already acknowledged this sequence number. */
     STALE_SEQUENCE,
     /** Its predecessor in an ordered session is missing. */
     OUT_OF_ORDER,
-    /** Too far above the acknowledgement. */
+    /** The sequence number is too far ahead of the acknowledgement. */
     WINDOW_FULL,
     /** The session is not in the table. */
     SESSION_EXPIRED
@@ -68,7 +69,7 @@ public final class SessionTable {
   private final SessionMap sessions = new SessionMap();
   private final TreeMap<Nonce, Long> byNonce = new TreeMap<>();
 
-  /** No session counts as silent since before this time: when the last leader took over. */
+  /** The time of the last leader's takeover. Earlier inactivity does not count. */
   private long graceNanos = Long.MIN_VALUE;
 
   /** A lower bound of all deadlines; not part of the state. */
@@ -87,12 +88,12 @@ public final class SessionTable {
   private long repeatedEpoch;
   private byte[] repeated = NONE;
 
-  /** A table without sessions. */
+  /** Creates an empty table. */
   public SessionTable(SessionLimits limits) {
     this.limits = limits;
   }
 
-  /** Number of sessions of clients. */
+  /** Returns the number of client sessions, excluding reserved rows. */
   public int size() {
     return sessions.size() - identity.sessions().size() - versionRows;
   }
@@ -107,16 +108,16 @@ public final class SessionTable {
     return identity;
   }
 
-  /** Whether the session lives. */
+  /** Returns true if the session is open. */
   public boolean has(long session) {
     return sessions.find(session) >= 0;
   }
 
   /**
-   * Opens a session, or finds the one that this nonce opened.
+   * Opens a session, or returns the existing one with the same nonce.
    *
-   * @param index of the opening command: becomes the id of a new session
-   * @return the session's id, 0 if the table is full
+   * @param index the index of this command, which becomes the id of a new session
+   * @return the session id, or 0 if the table is full
    */
   public long open(OpenSession request, long index, long epoch, long timeNanos) {
     Long known = byNonce.get(request.nonce());
@@ -140,22 +141,22 @@ public final class SessionTable {
     return index;
   }
 
-  /** Epoch of the command that opened a session of this table. */
+  /** Returns the epoch in which an existing session was opened. */
   public long openedEpoch(long session) {
     return row(session).openedEpoch;
   }
 
-  /** What the client of a session of this table drew to open it. */
+  /** Returns the nonce of an existing session. */
   public Nonce nonce(long session) {
     return row(session).nonce;
   }
 
-  /** Silence after which a session of this table may expire. */
+  /** Returns the inactivity timeout of an existing session. */
   public long ttlNanos(long session) {
     return row(session).ttlNanos;
   }
 
-  /** Begins a command of a session, by the rules above. */
+  /** Decides whether to execute a session command, by the rules in the class documentation. */
   public Verdict begin(long session, long sequence, long acknowledgedBelow, long timeNanos) {
     Check.that(executing == null, "a command of session %s began within another", session);
     int position = sessions.find(session);
@@ -186,9 +187,9 @@ public final class SessionTable {
   }
 
   /**
-   * What {@link #begin} would say of a command that was executed before; changes nothing. {@link
-   * Verdict#EXECUTE} if it was not, and {@link Verdict#SESSION_EXPIRED} without a session, say
-   * nothing about what a log entry not yet applied will find.
+   * Looks up a possible duplicate like {@link #begin}, without changing the replicated state.
+   * {@link Verdict#EXECUTE} and {@link Verdict#SESSION_EXPIRED} are not final, because entries that
+   * are not yet applied may change them.
    */
   public Verdict repetition(long session, long sequence) {
     int position = sessions.find(session);
@@ -203,37 +204,37 @@ public final class SessionTable {
     return kept == Kept.NOTHING ? Verdict.EXECUTE : repeat(window, sequence, kept);
   }
 
-  /** The command that began was executed. */
+  /** Records the result of the current command. */
   public void executed(long index, long epoch, byte[] result) {
     finish(Kept.RESULT, index, epoch, result);
   }
 
-  /** The command that began was executed, and the state machine threw. */
+  /** Records that the current command failed in the state machine. */
   public void failed(long index, long epoch, String text) {
     finish(Kept.FAILURE, index, epoch, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Index of the first execution of the command that was just found to be repeated. */
+  /** Returns the original index of the duplicate that was just detected. */
   public long repeatedIndex() {
     return repeatedIndex;
   }
 
-  /** Epoch of the first execution of the command that was just found to be repeated. */
+  /** Returns the original epoch of the duplicate that was just detected. */
   public long repeatedEpoch() {
     return repeatedEpoch;
   }
 
-  /** Result of the command that was just found to be repeated; not copied, do not modify. */
+  /** Returns the cached result of the duplicate that was just detected. Do not modify it. */
   public byte[] repeated() {
     return repeated;
   }
 
-  /** Text of the failure that was just found to be repeated. */
+  /** Returns the cached failure message of the duplicate that was just detected. */
   public String repeatedText() {
     return new String(repeated, StandardCharsets.UTF_8);
   }
 
-  /** Ends a session; false if there was none. */
+  /** Closes a session. Returns false if it does not exist or is a version row. */
   public boolean close(long session) {
     int position = sessions.find(session);
     // A forced recovery closes all recently opened sessions; the version must not go back.
@@ -244,7 +245,7 @@ public final class SessionTable {
     return true;
   }
 
-  /** Notes signs of life; returns the ids that are not in the table. */
+  /** Renews the sessions, and returns the ids that are not in the table. */
   public long[] keepAlive(long[] ids, long timeNanos) {
     long[] unknown = new long[ids.length];
     int count = 0;
@@ -259,15 +260,15 @@ public final class SessionTable {
     return Arrays.copyOf(unknown, count);
   }
 
-  /** A new leader took over: nobody is held to have been silent before. */
+  /** Restarts the timeout of all sessions when a new leader takes over. */
   public void grace(long timeNanos) {
     graceNanos = Math.max(graceNanos, timeNanos);
   }
 
   /**
-   * Ends all sessions whose deadline is not after {@code cutoffNanos}, nor in the future.
+   * Removes all sessions whose deadline is at or before both the cutoff and the current time.
    *
-   * @return how many ended
+   * @return the number of removed sessions
    */
   public int expire(long cutoffNanos, long timeNanos) {
     long cutoff = Math.min(cutoffNanos, timeNanos);
@@ -286,17 +287,18 @@ public final class SessionTable {
   }
 
   /**
-   * A time before which no session expires; {@link Long#MAX_VALUE} if there is none. May be too
-   * early, since signs of life do not move it; {@link #expiryDue} corrects it.
+   * Returns a lower bound for the next expiry, or {@link Long#MAX_VALUE} if there is none. Renewals
+   * do not update it, so it may be too early until {@link #expire} or {@link #expiryDue} recomputes
+   * it.
    */
   public long earliestExpiryNanos() {
     return earliestExpiryNanos;
   }
 
   /**
-   * Payload of the {@link ExpireSessions} command that a leader should propose at this consensus
-   * time; null if no session's time is over. Walks over the table only when {@link
-   * #earliestExpiryNanos} has passed, and then moves that on.
+   * Returns the payload of an {@link ExpireSessions} command for this consensus time, or null if no
+   * session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and then
+   * updates that bound.
    */
   public byte @Nullable [] expiryDue(long timeNanos) {
     if (timeNanos < earliestExpiryNanos) {
@@ -307,8 +309,8 @@ public final class SessionTable {
   }
 
   /**
-   * Whether a leader that hears from this session's client should propose a {@link KeepAlive} for
-   * it: a third of its time has passed since the last sign of life in the log.
+   * Returns true if the session should be renewed through the log, because a third of its timeout
+   * has passed since its last logged activity.
    */
   public boolean keepAliveDue(long session, long timeNanos) {
     int position = sessions.find(session);
@@ -320,8 +322,8 @@ public final class SessionTable {
   }
 
   /**
-   * Fixes the present content, to be encoded later and by another thread; takes well below a
-   * millisecond. Rows are copied when they change afterwards.
+   * Returns a copy-on-write view for another thread to encode later. This copies only the row
+   * references, and typically takes well under a millisecond.
    */
   public FrozenSessions freeze() {
     generation++;
@@ -329,21 +331,21 @@ public final class SessionTable {
   }
 
   /**
-   * Hash over the whole table but the texts of failures; equal on all replicas at the same slot.
-   * Takes as long as encoding the table.
+   * Returns a hash of the table, excluding failure messages. It is equal on all replicas at the
+   * same slot, and costs as much as encoding the table.
    */
   public ChainHash digest() {
     return new FrozenSessions(header(), sessions.toArray()).digest();
   }
 
-  /** The bounds that this table keeps. */
+  /** Returns the limits of this table. */
   public SessionLimits limits() {
     return limits;
   }
 
   /**
-   * An empty table with the header that {@link FrozenSessions#header} gave; {@link #load} adds the
-   * sessions. Throws {@link IllegalArgumentException} on anything malformed.
+   * Creates an empty table from a {@link FrozenSessions#header}, to be filled with {@link #load}.
+   * Throws {@link IllegalArgumentException} if the header is malformed.
    */
   public static SessionTable ofHeader(byte[] header) {
     if (header.length != HEADER_BYTES) {
@@ -361,7 +363,7 @@ public final class SessionTable {
     return table;
   }
 
-  /** Number of sessions that follow a header that {@link #ofHeader} took. */
+  /** Returns the session count in a header that {@link #ofHeader} has accepted. */
   public static int countOf(byte[] header) {
     return Bytes.getInt(header, 8);
   }

@@ -6,22 +6,22 @@ import io.quorate.core.check.Check;
 import java.util.Arrays;
 
 /**
- * What a session remembers of its executed commands until the client acknowledges them: a ring over
- * sequence numbers, without an object for each.
+ * Caches the outcomes of a session's commands until the client acknowledges them. It is a ring of
+ * parallel arrays indexed by sequence number, which avoids an object per command.
  *
- * <p>Invariants: everything kept lies in {@code acknowledgedBelow..highest}; {@code highest −
- * acknowledgedBelow < capacity}; {@code keptBytes} is the sum of the charges of what is kept.
+ * <p>Invariants: all outcomes are in {@code acknowledgedBelow..highest}; {@code highest −
+ * acknowledgedBelow < capacity}; {@code keptBytes} is the sum of their charged sizes.
  */
 final class Window {
-  /** What is known of one sequence number. */
+  /** The cached state of one sequence number. */
   enum Kept {
-    /** Not executed, as far as the window goes. */
+    /** No execution is recorded. */
     NOTHING(0),
-    /** Executed, the result is here. */
+    /** The command was executed, and its result is cached. */
     RESULT(1),
-    /** The state machine threw; its text is here. */
+    /** The command failed, and its error message is cached. */
     FAILURE(2),
-    /** Executed; the result was too much to keep. */
+    /** The command was executed, but its result did not fit in the cache. */
     FACT(3);
 
     private final int number;
@@ -36,8 +36,8 @@ final class Window {
   }
 
   /**
-   * What a failure counts against the bound of kept bytes. Not its length: texts of exceptions may
-   * differ from one JVM to the next, and the bound decides what all replicas must agree on.
+   * The fixed size that a failure counts towards the cache limit. Exception messages can differ
+   * between JVMs, so using their length could make replicas diverge.
    */
   static final int FAILURE_CHARGE_BYTES = 512;
 
@@ -53,9 +53,9 @@ final class Window {
   private long keptBytes;
 
   /**
-   * A window without entries.
+   * Creates an empty window.
    *
-   * @param highest highest sequence number that was ever executed
+   * @param highest the highest sequence number executed so far
    */
   Window(long acknowledgedBelow, long highest) {
     this(acknowledgedBelow, highest, CAPACITY_MIN);
@@ -72,7 +72,7 @@ final class Window {
     Arrays.fill(results, NONE);
   }
 
-  /** A window of its own with the same content, no larger than that needs. */
+  /** Returns an independent copy with the smallest sufficient capacity. */
   Window copy() {
     Window copy = new Window(acknowledgedBelow, highest, capacityFor(highest));
     for (long sequence = acknowledgedBelow; sequence <= highest; sequence++) {
@@ -106,7 +106,7 @@ final class Window {
     return results[at(sequence)];
   }
 
-  /** Forgets everything below {@code below}. */
+  /** Discards the outcomes of all sequence numbers less than {@code below}. */
   void acknowledge(long below) {
     long end = Math.min(below, highest + 1);
     for (long sequence = acknowledgedBelow; sequence < end; sequence++) {
@@ -118,7 +118,7 @@ final class Window {
     acknowledgedBelow = Math.max(acknowledgedBelow, below);
   }
 
-  /** Remembers an execution, or the bare fact if more would exceed the bound. */
+  /** Records an execution, omitting the result if it would exceed the limit. */
   void put(long sequence, Kept what, long index, long epoch, byte[] result, long keptBytesMax) {
     Check.that(sequence >= acknowledgedBelow, "sequence %s is below the window", sequence);
     if (sequence - acknowledgedBelow >= kept.length) {

@@ -1,12 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Replicated client sessions, which make a command take effect exactly once; only {@link
- * Nonce} is SPI. Pure; driven by log entries alone, so that every replica holds the same table at
- * the same slot.
+ * Internal: Replicated client sessions, which make a command take effect exactly once. Only {@link
+ * Nonce} is SPI. The state depends only on log entries, so all replicas have the same table at the
+ * same slot.
  *
- * <p>Starting points: {@link io.quorate.core.session.SessionTable} and its rules; {@link
- * io.quorate.core.session.OpenSession} for what a client sends first.
+ * <p>Starting points: {@link io.quorate.core.session.SessionTable} for the rules, and {@link
+ * io.quorate.core.session.OpenSession} for a client's first request.
  */
 @NullMarked
 package io.quorate.core.session;

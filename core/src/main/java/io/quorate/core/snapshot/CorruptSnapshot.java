@@ -4,11 +4,11 @@ package io.quorate.core.snapshot;
 
 import java.io.IOException;
 
-/** Bytes that are not the snapshot they should be. Another copy may be whole. */
+/** Thrown if a snapshot is damaged. Another copy may be intact. */
 public final class CorruptSnapshot extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the check that failed and what was found. */
+  /** Creates an exception whose message gives the failed check and the value found. */
   public CorruptSnapshot(String message) {
     super(message);
   }

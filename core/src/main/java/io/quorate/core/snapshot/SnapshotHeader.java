@@ -9,17 +9,17 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * What a snapshot says of itself.
+ * The metadata at the start of a snapshot.
  *
- * @param group whose state it is
- * @param stateMachine {@link io.quorate.api.statemachine.StateMachine#name()} of the writer
- * @param version {@link io.quorate.api.statemachine.StateMachine#version()} of the writer
- * @param slot last slot that the state includes
- * @param epoch epoch of the entry at {@code slot}
- * @param hash H(slot)
- * @param lastIndex index of the last command included
- * @param timeFloorNanos earliest consensus time of the entry after it
- * @param configuration body of the last configuration entry up to {@code slot}; empty if none
+ * @param group the group that the state belongs to
+ * @param stateMachine the writer's {@link io.quorate.api.statemachine.StateMachine#name()}
+ * @param version the writer's {@link io.quorate.api.statemachine.StateMachine#snapshotVersion()}
+ * @param slot the last included slot
+ * @param epoch the epoch of the entry at {@code slot}
+ * @param hash the chain hash of that entry
+ * @param lastIndex the index of the last included command
+ * @param timeFloorNanos the earliest consensus time of the next entry
+ * @param configuration the body of the last included configuration entry, or empty if there is none
  */
 public record SnapshotHeader(
     GroupId group,
@@ -32,7 +32,7 @@ public record SnapshotHeader(
     long timeFloorNanos,
     byte[] configuration) {
 
-  /** Refuses a snapshot that is not the one that {@code ref} promises. */
+  /** Checks that this header matches {@code ref}. */
   public void verify(SnapshotRef ref) throws CorruptSnapshot {
     boolean same =
         slot == ref.slot()

@@ -15,8 +15,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link SnapshotOutput} wrote, and hands out no byte that it has not checked. For one
- * thread; does not close the stream below.
+ * Reads the format of {@link SnapshotOutput}, verifying all bytes before returning them. It is not
+ * thread-safe, and does not close the underlying stream.
  */
 public final class SnapshotInput {
   private static final int HEADER_BYTES_MAX = 64 << 20;
@@ -63,12 +63,12 @@ public final class SnapshotInput {
     header = decode(Arrays.copyOf(rest, length));
   }
 
-  /** What the snapshot says of itself. */
+  /** Returns the header. */
   public SnapshotHeader header() {
     return header;
   }
 
-  /** Whether a section of timers and effects follows the state. */
+  /** Returns true if a section of timers and side effects follows the state. */
   public boolean hasOutbox() {
     return format == SnapshotOutput.FORMAT_OUTBOX;
   }
@@ -101,7 +101,7 @@ public final class SnapshotInput {
   }
 
   private byte[] exactly(int length) throws IOException {
-    // Reads as it goes, so that a damaged length cannot make us allocate what is not there.
+    // readNBytes allocates incrementally, so a damaged length cannot cause a huge allocation.
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new CorruptSnapshot("the snapshot is cut off");
@@ -129,13 +129,13 @@ public final class SnapshotInput {
     }
   }
 
-  /** One section; checks each block before it gives any of it. */
+  /** Reads one section, verifying each block before returning its bytes. */
   private final class Section extends BlockInputStream {
     private final CRC32C crc = new CRC32C();
     private long total;
     private boolean ended;
 
-    /** Reads on to the end of the section, checking it; the stream below stays open. */
+    /** Reads and verifies the rest of the section. The underlying stream stays open. */
     @Override
     public void close() throws IOException {
       drain();

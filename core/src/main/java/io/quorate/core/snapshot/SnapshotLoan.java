@@ -7,33 +7,35 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A snapshot that a replica lends to a client, which fetches it piece by piece.
+ * Describes a snapshot that a client downloads from a replica in chunks.
  *
- * @param id names it, see {@link io.quorate.core.log.SnapshotRef}
- * @param sizeBytes length of the whole stream
- * @param sha256 of the whole stream
+ * @param id the snapshot id; see {@link io.quorate.core.log.SnapshotRef}
+ * @param sizeBytes the length of the whole stream
+ * @param sha256 the hash of the whole stream
  */
 public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
   /**
-   * What a replica says to who wants a snapshot while it writes one; after that it takes another.
+   * The refusal text while another snapshot is being written. The request can be retried
+   * afterwards.
    */
   public static final String UNDER_WAY = "a snapshot is being written already";
 
-  /** Most bytes of one answer. */
+  /** The maximum chunk size. */
   public static final int PIECE_BYTES_MAX = 512 << 10;
 
   /**
-   * Asks for the newest snapshot, or for bytes of one.
+   * A request for the description of the newest snapshot, or for a chunk.
    *
-   * @param borrower drawn by whoever asks; what it asks for is kept while it goes on asking
-   * @param id of the snapshot; empty: which one is the newest?
-   * @param offset of the first byte
-   * @param bytesMax a replica may give less
+   * @param borrower a random client id; the snapshot is retained while this client keeps sending
+   *     requests
+   * @param id the snapshot id, or empty to look up the newest snapshot
+   * @param offset the offset of the chunk
+   * @param bytesMax the maximum chunk size; the replica may return less
    */
   public record Query(long borrower, String id, long offset, int bytesMax) {
     private static final int FIXED_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-    /** As it is sent. */
+    /** Encodes this request. */
     public byte[] encode() {
       byte[] name = id.getBytes(StandardCharsets.UTF_8);
       return ByteBuffer.allocate(FIXED_BYTES + name.length)
@@ -45,9 +47,9 @@ public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is something else
+     * @throws IllegalArgumentException if the input is malformed
      */
     public static Query decode(byte[] bytes) {
       if (bytes.length < FIXED_BYTES) {
@@ -63,7 +65,7 @@ public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
     }
   }
 
-  /** As it is sent. */
+  /** Encodes this description. */
   public byte[] encode() {
     byte[] name = id.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + sha256.length + name.length)
@@ -75,9 +77,9 @@ public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the input is malformed
    */
   public static SnapshotLoan decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -5,13 +5,13 @@ package io.quorate.core.snapshot;
 import java.io.IOException;
 
 /**
- * A whole snapshot that this replica must not use: of another group or state machine, or of a
- * release that this one cannot read. Fetching it again does not help.
+ * Thrown if an intact snapshot belongs to another group or state machine, or needs a newer release.
+ * Fetching it again does not help.
  */
 public final class SnapshotMismatch extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Says what does not match and what would be right. */
+  /** Creates an exception whose message gives the mismatch and the fix. */
   public SnapshotMismatch(String message) {
     super(message);
   }

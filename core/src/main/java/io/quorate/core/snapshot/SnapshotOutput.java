@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     36     16    H(slot)
  *     52      8    index of the last command
  *     60      8    earliest consensus time of the next entry
- *     68           three times: 4 bytes of length, and that: group, name of the state machine
+ *     68           three fields with a 4-byte length prefix: group, name of the state machine
  *                  (both UTF-8), body of the last configuration entry
  *   16+h      4  CRC32C of all bytes before
  *
@@ -43,17 +43,21 @@ import org.jspecify.annotations.Nullable;
  * then    4      0: the snapshot is complete
  * </pre>
  *
- * <p>The content of the sessions section is a sequence of records, each with 4 bytes of length
- * before it: the header of the table, then its sessions, ascending by id. So is that of timers and
- * effects, see {@link io.quorate.core.outbox.FrozenOutbox}.
+ * <p>The sessions section is a sequence of records, each with a 4-byte length prefix: the table
+ * header, then the sessions in id order. The section of timers and side effects uses the same
+ * framing; see {@link io.quorate.core.outbox.FrozenOutbox}.
  *
- * <p>For one thread; buffers blocks itself, and does not close the stream below.
+ * <p>This class is not thread-safe. It buffers its output, and does not close the underlying
+ * stream.
  */
 public final class SnapshotOutput {
   static final byte[] MAGIC = "QUORSNAP".getBytes(StandardCharsets.US_ASCII);
   static final int FORMAT_PLAIN = 1;
 
-  /** Releases that know of no timers and effects must not drop them. */
+  /**
+   * A separate version, so that releases without timers and side effects reject the snapshot
+   * instead of dropping them.
+   */
   static final int FORMAT_OUTBOX = 2;
 
   static final int BLOCK_BYTES_MAX = 65_536;
@@ -91,7 +95,7 @@ public final class SnapshotOutput {
     return begun;
   }
 
-  /** Marks the snapshot as complete and flushes the stream below. */
+  /** Marks the snapshot as complete and flushes the underlying stream. */
   public void finish() throws IOException {
     Check.that(open == null, "section %s is still open", sections);
     Check.that(sections == format + 1, "the snapshot has %s sections", sections);
@@ -109,7 +113,7 @@ public final class SnapshotOutput {
     return out.putBytes(fields.toBytes()).putCrc32c().toBytes();
   }
 
-  /** One section; gathers blocks. */
+  /** Writes one section in blocks. */
   private final class Section extends OutputStream {
     private final byte[] block = new byte[8 + BLOCK_BYTES_MAX];
     private final CRC32C crc = new CRC32C();
@@ -143,7 +147,7 @@ public final class SnapshotOutput {
       }
     }
 
-    /** Ends the section; the stream below stays open. */
+    /** Ends the section. The underlying stream stays open. */
     @Override
     public void close() throws IOException {
       if (closed) {

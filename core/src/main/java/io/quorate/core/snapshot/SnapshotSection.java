@@ -2,16 +2,16 @@
 
 package io.quorate.core.snapshot;
 
-/** Parts of a snapshot, in their order. The numbers are part of the format. */
+/** The sections of a snapshot, in order. The numbers are part of the format. */
 public enum SnapshotSection {
   /** The session table. */
   SESSIONS(1),
-  /** What the user's state machine wrote. */
+  /** The state of the user's state machine. */
   STATE(2),
-  /** Timers and effects that are not done; left out if there are none. */
+  /** Pending timers and side effects. Omitted if there are none. */
   OUTBOX(3);
 
-  /** Stands where a section's number would, behind the last. */
+  /** The marker that follows the last section, in place of a section number. */
   static final int END = 0;
 
   private final int number;
@@ -20,7 +20,7 @@ public enum SnapshotSection {
     this.number = number;
   }
 
-  /** Number in the format. */
+  /** Returns the number that identifies this section in the stream. */
   public int number() {
     return number;
   }

@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Content of a snapshot as one stream of bytes: header, sessions, the user's state, with
- * checksums. Where the stream is kept is the business of {@link
- * io.quorate.core.port.SnapshotStore}.
+ * Internal: The snapshot format: one checksummed stream with a header, the sessions and the user's
+ * state. {@link io.quorate.core.port.SnapshotStore} stores the stream.
  *
  * <p>Starting points: {@link io.quorate.core.snapshot.SnapshotOutput}, which describes the format,
  * and {@link io.quorate.core.snapshot.SnapshotInput}.

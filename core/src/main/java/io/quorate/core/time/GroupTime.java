@@ -5,26 +5,25 @@ package io.quorate.core.time;
 import io.quorate.core.protocol.Now;
 
 /**
- * The time of a replica's group, one for all its threads: so what one of them was told is never
- * later than what another is told afterwards.
+ * A replica's estimate of consensus time. All its threads share one instance, so the time never
+ * decreases between them.
  *
- * <p>The wall clock is believed when the replica starts. From then on time passes as the monotonic
- * clock says, wherever somebody sets the other one, and is not behind what the group's leaders have
- * logged.
+ * <p>It starts from the wall clock, and then advances with the monotonic clock. Later wall clock
+ * changes affect it only gradually. It is never behind the time of the applied log.
  */
 public final class GroupTime {
   private final SteadyTime time;
 
-  /** Begins with the clocks as they are now. */
+  /** Starts at the given clock reading. */
   public GroupTime(Now now) {
     time = new SteadyTime(now.wallNanos(), now.monotonicNanos());
   }
 
   /**
-   * The group's time in place of the wall clock's.
+   * Returns the clock reading with its wall time replaced by the group's time.
    *
-   * @param read what the clocks said
-   * @param leastNanos consensus time that was reached by applying
+   * @param read the local clock reading
+   * @param leastNanos the consensus time of the applied state
    */
   public synchronized Now at(Now read, long leastNanos) {
     time.follow(read.wallNanos(), read.monotonicNanos());

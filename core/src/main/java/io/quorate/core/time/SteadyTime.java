@@ -3,12 +3,11 @@
 package io.quorate.core.time;
 
 /**
- * Time that begins somewhere and then passes as the monotonic clock says. It moves towards another
- * clock, which may be set at will, by at most a hundredth of what passes: so it comes to agree with
- * a clock that is right, and whatever is measured by it is right within one percent, also when that
- * clock jumps by years.
+ * A clock that advances with the monotonic clock and slews towards a reference clock by at most 1%
+ * of the elapsed time. It converges on a correct reference, and measures intervals to within 1%
+ * even if the reference jumps by years.
  *
- * <p>Never goes back. Confined to one thread at a time.
+ * <p>The time never decreases. Not thread-safe.
  */
 public final class SteadyTime {
   private static final long FOLLOWS_BY = 100;
@@ -17,17 +16,17 @@ public final class SteadyTime {
   private long readNanos;
 
   /**
-   * Begins at a time.
+   * Creates a clock.
    *
-   * @param timeNanos what it is
-   * @param monotonicNanos now
+   * @param timeNanos the initial time
+   * @param monotonicNanos the current monotonic time
    */
   public SteadyTime(long timeNanos, long monotonicNanos) {
     this.timeNanos = timeNanos;
     this.readNanos = monotonicNanos;
   }
 
-  /** The time now, a little nearer to what {@code otherNanos} shows now. */
+  /** Advances the clock, slews it towards {@code otherNanos}, and returns the new time. */
   public long follow(long otherNanos, long monotonicNanos) {
     long passed = Math.max(0, monotonicNanos - readNanos);
     readNanos += passed;
@@ -37,7 +36,7 @@ public final class SteadyTime {
     return timeNanos;
   }
 
-  /** It is known to be at least so late already: goes on from there. */
+  /** Advances the clock to at least {@code leastNanos}, and returns the new time. */
   public long reach(long leastNanos) {
     timeNanos = Math.max(timeNanos, leastNanos);
     return timeNanos;

@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Consensus time that is independent of wall clock steps, retry delays and time units.
+ * Internal: Retry backoff, time units, and a consensus time that is independent of wall clock
+ * steps.
  *
  * <p>Starting point: {@link io.quorate.core.time.SteadyTime}.
  */
