@@ -7,6 +7,8 @@ import io.quorate.core.outbox.Origin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of a replica's most recent events. After a restart, replaying the log recreates the
@@ -29,7 +31,7 @@ public final class EventRing {
   private static final Origin NONE = new Origin(0, Integer.MAX_VALUE);
 
   /** Event number n is at n modulo the length, which is a power of two. */
-  private Event[] events = {};
+  private @Nullable Event[] events = {};
 
   private long first;
   private long next;
@@ -60,7 +62,7 @@ public final class EventRing {
       dropOldest();
       return;
     }
-    Event[] larger = new Event[Math.max(16, events.length * 2)];
+    @Nullable Event[] larger = new Event[Math.max(16, events.length * 2)];
     for (long number = first; number < next; number++) {
       larger[(int) (number & (larger.length - 1))] = at(number);
     }
@@ -68,13 +70,14 @@ public final class EventRing {
   }
 
   private void dropOldest() {
-    Event oldest = at(first++);
+    Event oldest = at(first);
+    events[slot(first++)] = null;
     bytes -= oldest.payload().length;
     gone = new Origin(oldest.index(), oldest.ordinal());
   }
 
   private Event at(long number) {
-    return events[slot(number)];
+    return Objects.requireNonNull(events[slot(number)]);
   }
 
   private int slot(long number) {

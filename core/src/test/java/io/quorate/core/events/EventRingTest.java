@@ -4,6 +4,7 @@ package io.quorate.core.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.InstanceOfAssertFactories.ARRAY;
 
 import io.quorate.api.watch.Event;
 import io.quorate.core.outbox.Origin;
@@ -24,6 +25,16 @@ class EventRingTest {
     return ring.from(at(index, ordinal)).stream()
         .map(event -> event.index() + "." + event.ordinal())
         .toList();
+  }
+
+  @Test
+  void droppedEventsAreNoLongerReferenced() {
+    EventRing small = new EventRing();
+    for (int index = 1; index <= 4; index++) {
+      small.publish(index, new byte[(int) EventRing.BYTES_MAX / 2]);
+    }
+
+    assertThat(small).extracting("events", ARRAY).filteredOn(event -> event != null).hasSize(2);
   }
 
   @Test
