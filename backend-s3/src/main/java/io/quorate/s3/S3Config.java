@@ -7,11 +7,10 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * What an operator can set about the protocol of the S3 backend. Keys in messages are those of the
- * configuration file, below {@code quorate.s3}, which also says where the bucket is: that is no
- * matter of the protocol.
+ * Protocol settings of the S3 backend. Error messages name the configuration keys under {@code
+ * quorate.s3}. That section also locates the bucket, which is not part of this record.
  *
- * @param prefix what all keys begin with, without slashes at its ends; may be empty
+ * @param prefix the prefix of all object keys, without a leading or trailing slash; may be empty
  */
 public record S3Config(
     String prefix,
@@ -25,7 +24,7 @@ public record S3Config(
 
   private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*)?");
 
-  /** With members that register at the usual pace. */
+  /** Creates a configuration with the default membership settings. */
   public S3Config(
       String prefix,
       Timing timing,
@@ -36,7 +35,7 @@ public record S3Config(
     this(prefix, timing, append, reads, requests, snapshots, Members.defaults());
   }
 
-  /** Refuses a prefix that is no plain path. */
+  /** Validates that the prefix is a plain path of at most 200 characters. */
   public S3Config {
     CHECK.require(
         PREFIX.matcher(prefix).matches() && prefix.length() <= 200,
@@ -47,14 +46,16 @@ public record S3Config(
   }
 
   /**
-   * When what is due between the replicas.
+   * Heartbeat and failure detection settings.
    *
-   * @param heartbeatInterval a leader is heard at least this often
-   * @param failureTimeout a replica that heard no leader for this long suspects it
-   * @param rankStagger by how much longer each further replica waits, so that they do not race
-   * @param tailQuiet a suspected leader is left alone until the log has not grown for this long
-   * @param stepDownAfter a leader that cannot resolve its oldest slot for this long admits no work
-   * @param rootPollInterval a leader or follower without other news reads the root this often
+   * @param heartbeatInterval the interval between the leader's heartbeats
+   * @param failureTimeout how long the leader may be silent before a follower suspects it
+   * @param rankStagger the extra wait for each successive follower, which avoids competing
+   *     takeovers
+   * @param tailQuiet how long the log must stop growing before a silent leader is replaced
+   * @param stepDownAfter how long the store may be unresponsive before the leader stops accepting
+   *     requests
+   * @param rootPollInterval how often a replica reads the root if nothing else has confirmed it
    */
   public record Timing(
       Duration heartbeatInterval,
@@ -63,7 +64,7 @@ public record S3Config(
       Duration tailQuiet,
       Duration stepDownAfter,
       Duration rootPollInterval) {
-    /** Refuses what could never work. */
+    /** Validates the durations. The failure timeout must be at least three heartbeat intervals. */
     public Timing {
       CHECK.positive(heartbeatInterval, "heartbeat-interval");
       CHECK.positive(failureTimeout, "failure-timeout");
@@ -77,7 +78,7 @@ public record S3Config(
           "must be at most a third of failure-timeout");
     }
 
-    /** 250 ms, 1.5 s, 250 ms, 750 ms, 10 s, 10 s. */
+    /** Returns the defaults, in component order: 250 ms, 1.5 s, 250 ms, 750 ms, 10 s and 10 s. */
     public static Timing defaults() {
       return new Timing(
           Duration.ofMillis(250),
@@ -90,16 +91,17 @@ public record S3Config(
   }
 
   /**
-   * How commands leave for the bucket.
+   * Batching and rate limits for writes to the log.
    *
-   * @param putsInFlightMax slots on their way at once
-   * @param putBytesInFlightMax bytes of these; a larger batch goes alone
-   * @param batchBytesMax of commands in one batch
-   * @param batchCommandsMax commands in one batch
-   * @param linger how long a batch gathers commands while another is on its way
-   * @param lingerMax what the linger may grow to when the store asks for less load
-   * @param putsPerSecondMax batches a second in the long run; 0: no limit
-   * @param putBurst batches that may leave at once after a pause
+   * @param putsInFlightMax the maximum number of in-flight slots
+   * @param putBytesInFlightMax the total size of in-flight slots at which further batches wait; a
+   *     single batch may exceed it
+   * @param batchBytesMax the maximum total size of the commands in a batch
+   * @param batchCommandsMax the maximum number of commands in a batch
+   * @param linger how long a batch collects commands while another is in flight
+   * @param lingerMax the limit to which the linger time grows when the store throttles
+   * @param putsPerSecondMax the sustained limit on batches per second, or 0 for no limit
+   * @param putBurst the number of batches that may be sent in a burst after a pause
    */
   public record Append(
       int putsInFlightMax,
@@ -110,7 +112,7 @@ public record S3Config(
       Duration lingerMax,
       int putsPerSecondMax,
       int putBurst) {
-    /** Refuses bounds that would stop all progress. */
+    /** Rejects limits that are out of range or would prevent progress. */
     public Append {
       CHECK.between(putsInFlightMax, 1, 16, "puts-in-flight");
       CHECK.atLeast(putBytesInFlightMax, 1, "put-bytes-in-flight-max");
@@ -125,7 +127,10 @@ public record S3Config(
       CHECK.atLeast(putBurst, 1, "put-burst");
     }
 
-    /** 4 slots, 16 MiB, 4 MiB or 10 000 commands, 20 ms up to 2 s, 20 a second, 40 at once. */
+    /**
+     * Returns the defaults: 4 slots or 16 MiB in flight, batches of 4 MiB or 10,000 commands, a
+     * linger time of 20 ms to 2 s, and 20 PUTs per second with bursts of 40.
+     */
     public static Append defaults() {
       return new Append(
           4, 16L << 20, 4 << 20, 10_000, Duration.ofMillis(20), Duration.ofSeconds(2), 20, 40);
@@ -133,26 +138,26 @@ public record S3Config(
   }
 
   /**
-   * What a linearizable read at the leader waits for. A follower may have found an entry in the
-   * bucket of which its leader does not yet know that it was stored.
+   * The entries that a linearizable read on the leader waits for. The choice matters because a
+   * follower may read an entry from the bucket before the leader knows that it is stored.
    */
   public enum ReadBarrier {
-    /** Everything acknowledged before it. Followers then serve no linearizable reads. */
+    /** Waits for all previously acknowledged entries. Followers cannot serve linearizable reads. */
     COMMITTED,
-    /** Everything sent before it, so that it sees all that any follower has shown. */
+    /** Waits for all previously sent entries, including any that a follower has already exposed. */
     SENT
   }
 
   /**
-   * How reads are served.
+   * Read settings.
    *
-   * @param lease how long a leader may answer {@code LEASE} reads without asking the store; zero:
-   *     never. Relies on clocks that run at nearly the same rate
-   * @param clockDriftMax by what fraction two clocks of the group may run apart
-   * @param barrier what a linearizable read at the leader waits for
+   * @param lease how long the leader may serve {@code LEASE} reads without contacting the store, or
+   *     zero to disable leases. Leases rely on bounded clock drift
+   * @param clockDriftMax the maximum difference between two replicas' clock rates, as a fraction
+   * @param barrier the entries that a linearizable read on the leader waits for
    */
   public record Reads(Duration lease, double clockDriftMax, ReadBarrier barrier) {
-    /** Refuses a drift that leaves no lease. */
+    /** Validates that the lease is from 0 to 1 minute and the drift from 0 to 0.5. */
     public Reads {
       notNegative(lease, "lease");
       CHECK.require(
@@ -165,25 +170,24 @@ public record S3Config(
           "must be between 0 and 0.5, was " + clockDriftMax);
     }
 
-    /** No leases, a drift of 1 %, sent. */
+    /** Returns the defaults: no leases, 1% drift and the {@code SENT} barrier. */
     public static Reads defaults() {
       return new Reads(Duration.ZERO, 0.01, ReadBarrier.SENT);
     }
   }
 
   /**
-   * How single requests are made and repeated.
+   * Timeouts, retries and concurrency of store requests.
    *
-   * @param attemptTimeoutMin an answer is awaited for at least this long; for longer when the store
-   *     is slow
-   * @param attemptTimeoutMax and for no longer than this
-   * @param backoffMin bound of the first wait after a failure
-   * @param backoffMax what this bound doubles up to
-   * @param hedge repeat the PUT of the oldest slot when it takes longer than nearly all do
-   * @param getsInFlightMax slots read at once by a replica that catches up
-   * @param getBytesInFlightMax bytes read ahead of what is applied, about
-   * @param tailPollMin how soon a replica without a leader's news looks for the next slot again
-   * @param tailPollMax what this grows to while nothing comes
+   * @param attemptTimeoutMin the minimum timeout of an attempt; it grows when the store is slow
+   * @param attemptTimeoutMax the maximum timeout of an attempt
+   * @param backoffMin the upper bound of the first retry delay
+   * @param backoffMax the limit up to which that bound doubles
+   * @param hedge whether to resend the oldest slot's PUT when it is unusually slow
+   * @param getsInFlightMax the maximum number of slots read concurrently during catch-up
+   * @param getBytesInFlightMax the approximate limit on bytes read but not yet applied
+   * @param tailPollMin the initial interval for polling the log while the leader is silent
+   * @param tailPollMax the limit to which that interval grows while no entries appear
    */
   public record Requests(
       Duration attemptTimeoutMin,
@@ -195,7 +199,7 @@ public record S3Config(
       long getBytesInFlightMax,
       Duration tailPollMin,
       Duration tailPollMax) {
-    /** Refuses bounds that would stop all progress. */
+    /** Rejects limits that are out of range or would prevent progress. */
     public Requests {
       CHECK.positive(attemptTimeoutMin, "attempt-timeout");
       notBelow(attemptTimeoutMax, attemptTimeoutMin, "attempt-timeout-max", "attempt-timeout");
@@ -207,7 +211,10 @@ public record S3Config(
       notBelow(tailPollMax, tailPollMin, "tail-poll-max", "tail-poll-min");
     }
 
-    /** 500 ms to 10 s, 100 ms to 5 s, hedged, 16 slots, 16 MiB, 50 ms to 2 s. */
+    /**
+     * Returns the defaults: timeouts of 500 ms to 10 s, backoff of 100 ms to 5 s, hedging enabled,
+     * read-ahead of 16 slots or 16 MiB, and polling every 50 ms to 2 s.
+     */
     public static Requests defaults() {
       return new Requests(
           Duration.ofMillis(500),
@@ -223,16 +230,16 @@ public record S3Config(
   }
 
   /**
-   * How snapshots are kept in the bucket.
+   * Settings for snapshots in the bucket.
    *
-   * @param everySlots slots of log between two snapshots at most, however small they are
-   * @param partBytes of a snapshot in one object
-   * @param retainSlots of log kept behind a snapshot for replicas that lag a little
-   * @param sweepInterval how often a leader looks for objects that nothing refers to
+   * @param everySlots the maximum number of slots between snapshots, regardless of their size
+   * @param partBytes the maximum number of snapshot bytes in one object
+   * @param retainSlots the number of slots retained before a snapshot for slightly lagging replicas
+   * @param sweepInterval how often the leader looks for unreferenced objects
    */
   public record Snapshots(
       long everySlots, int partBytes, long retainSlots, Duration sweepInterval) {
-    /** Refuses bounds that make no sense. */
+    /** Rejects values that are out of range. */
     public Snapshots {
       CHECK.atLeast(everySlots, 1, "snapshot-every-slots");
       CHECK.atLeast(partBytes, 1, "snapshot-part");
@@ -240,33 +247,36 @@ public record S3Config(
       CHECK.positive(sweepInterval, "sweep-interval");
     }
 
-    /** 2000 slots, 8 MiB, 200 slots, 1 h. */
+    /**
+     * Returns the defaults: a snapshot every 2,000 slots, 8 MiB parts, 200 retained slots and an
+     * hourly sweep.
+     */
     public static Snapshots defaults() {
       return new Snapshots(2000, 8 << 20, 200, Duration.ofHours(1));
     }
   }
 
   /**
-   * How members are found and forgotten.
+   * Settings for member discovery and expiry.
    *
-   * @param interval how often a leader reads who has registered; when it hears somebody new, or a
-   *     member falls silent, it does so at once
-   * @param forgetAfter a leader takes a member off that it has not heard for this long
+   * @param interval how often the leader reads the registrations; it also reads them when a new
+   *     replica contacts it or a member becomes silent
+   * @param forgetAfter how long a member may be silent before the leader removes it
    */
   public record Members(Duration interval, Duration forgetAfter) {
-    /** Refuses a pace that would be none. */
+    /** Validates that both durations are positive. */
     public Members {
       CHECK.positive(interval, "members-interval");
       CHECK.positive(forgetAfter, "forget-after");
     }
 
-    /** 5 min each. */
+    /** Returns the defaults: 5 minutes for both durations. */
     public static Members defaults() {
       return new Members(Duration.ofMinutes(5), Duration.ofMinutes(5));
     }
   }
 
-  /** What holds when nothing is set. */
+  /** Returns the default configuration. */
   public static S3Config defaults() {
     return new S3Config(
         "",
@@ -277,42 +287,44 @@ public record S3Config(
         Snapshots.defaults());
   }
 
-  /** The same below another prefix. */
+  /** Returns a copy with the given key prefix. */
   public S3Config with(String otherPrefix) {
     return new S3Config(otherPrefix, timing, append, reads, requests, snapshots, members);
   }
 
-  /** The same with another timing. */
+  /** Returns a copy with the given timing settings. */
   public S3Config with(Timing other) {
     return new S3Config(prefix, other, append, reads, requests, snapshots, members);
   }
 
-  /** The same with another way of sending commands. */
+  /** Returns a copy with the given append settings. */
   public S3Config with(Append other) {
     return new S3Config(prefix, timing, other, reads, requests, snapshots, members);
   }
 
-  /** The same with another way of reading. */
+  /** Returns a copy with the given read settings. */
   public S3Config with(Reads other) {
     return new S3Config(prefix, timing, append, other, requests, snapshots, members);
   }
 
-  /** The same with other requests. */
+  /** Returns a copy with the given request settings. */
   public S3Config with(Requests other) {
     return new S3Config(prefix, timing, append, reads, other, snapshots, members);
   }
 
-  /** The same with another way of keeping snapshots. */
+  /** Returns a copy with the given snapshot settings. */
   public S3Config with(Snapshots other) {
     return new S3Config(prefix, timing, append, reads, requests, other, members);
   }
 
-  /** The same with another way of finding members. */
+  /** Returns a copy with the given membership settings. */
   public S3Config with(Members other) {
     return new S3Config(prefix, timing, append, reads, requests, snapshots, other);
   }
 
-  /** How long whoever takes over waits for a lease of this length to end by anybody's clock. */
+  /**
+   * Returns how long a new leader waits for the given lease to expire, allowing for clock drift.
+   */
   public long leaseWaitNanos(long leaseMillis) {
     return (long) Math.ceil(leaseMillis * 1e6 * (1 + reads.clockDriftMax));
   }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Consensus in a bucket: a log of sealed epoch segments, made of conditional writes to an
- * object store.
+ * API: Consensus on an object store. The log consists of one segment per epoch, written and sealed
+ * with conditional writes.
  */
 @NullMarked
 package io.quorate.s3;

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The requests of one store that are under way. Each is answered once: by whoever carries it out,
- * by its timeout, or by the closing of the store. Safe for several threads.
+ * Tracks the in-flight requests of one store. Each request completes exactly once: with its result,
+ * on timeout, or when the store is closed. Thread-safe.
  */
 public final class Attempts {
   private static final ObjectResult CLOSED =
@@ -27,9 +27,10 @@ public final class Attempts {
   private volatile boolean closed;
 
   /**
-   * Begins a request.
+   * Registers a request and starts its timeout.
    *
-   * @return to be completed with how it ended; already complete when the store is closed
+   * @return a future for the caller to complete with the result; already complete if the store is
+   *     closed
    */
   public CompletableFuture<ObjectResult> begin(
       ObjectRequest request, long timeoutNanos, ObjectStore.Listener listener) {
@@ -41,7 +42,7 @@ public final class Attempts {
           underWay.remove(id);
           try {
             counters.count(request, result);
-          } finally { // whatever happens, who waits must hear of it
+          } finally { // always notify the listener
             listener.onDone(result);
           }
         });
@@ -57,12 +58,12 @@ public final class Attempts {
     return answer;
   }
 
-  /** Requests so far, as {@link ObjectStore#counters()} has them. */
+  /** Returns the request counts in the format of {@link ObjectStore#counters()}. */
   public SortedMap<String, Long> counters() {
     return counters.snapshot();
   }
 
-  /** Answers what is under way and whatever comes later: it is unclear. */
+  /** Completes all in-flight and future requests with an unknown outcome. */
   public void close() {
     closed = true;
     underWay.values().forEach(answer -> answer.complete(CLOSED));

@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What the object stores share: one answer for each request, in time, whatever happens.
+ * Internal: Shared object store support, which gives each request exactly one result within its
+ * timeout.
  *
  * <p>Starting point: {@link io.quorate.s3.attempt.Attempts}.
  */

@@ -13,8 +13,8 @@ import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * What the errors of stores mean. Whatever is not surely something else is unclear: it may have
- * been executed.
+ * Maps store errors to results. An error that cannot be classified with certainty has an unknown
+ * outcome: the request may have been executed.
  */
 final class Answers {
   private static final int DEPTH_MAX = 20;
@@ -25,7 +25,7 @@ final class Answers {
     place = access.place() + EnvironmentProxy.named(access.endpoint());
   }
 
-  /** How a request that failed ended. */
+  /** Returns the result for a failed request. */
   ObjectResult of(ObjectRequest request, Throwable failure) {
     Throwable cause = failure;
     if (failure instanceof CompletionException && failure.getCause() != null) {
@@ -35,7 +35,7 @@ final class Answers {
       return ofAnswer(request, answer);
     }
     if (MissingCredentials.isCauseOf(cause)) {
-      // A source that was set up may have them later: a service that is away, a session to renew.
+      // A configured provider may recover, such as after an outage or a session renewal.
       return MissingCredentials.reason(cause)
           .<ObjectResult>map(why -> new ObjectResult.Unclear(place + ": no credentials: " + why))
           .orElseGet(() ->
@@ -73,19 +73,18 @@ final class Answers {
       case 400, 411, 413, 414, 416 ->
           refused(
               "it does not take this request (%s): correct what it names".formatted(said(answer)));
-      default -> unclear(answer); // 404 of other kinds, 409, 500
+      default -> unclear(answer); // other kinds of 404, 409, 500
     };
   }
 
   /**
-   * What an answer without a code means. Stores say one with all that they refuse, so this is from
-   * somebody on the way to them: a gateway that restarts and knows of nobody behind it, a proxy, a
-   * page for people. They may ask for less load, or say where they are; of objects they know
-   * nothing.
+   * Classifies a response without an S3 error code. Stores include a code in every error, so this
+   * comes from an intermediary, such as a restarting gateway, a proxy or an HTML error page. An
+   * intermediary may throttle or redirect, but knows nothing about objects.
    */
   private ObjectResult ofSomebodyElse(S3Exception answer) {
     return switch (answer.statusCode()) {
-      case 412 -> new ObjectResult.PreconditionFailed(); // no verdict, whoever says it
+      case 412 -> new ObjectResult.PreconditionFailed(); // inconclusive from any sender
       case 429, 503 -> new ObjectResult.Throttled();
       case 507 -> full(answer);
       case 413 ->
@@ -97,7 +96,7 @@ final class Answers {
     };
   }
 
-  /** What errors mean that are told by their code; null: it is the status that tells. */
+  /** Classifies an error by its code. Returns null if the HTTP status must decide. */
   private @Nullable ObjectResult ofCode(ObjectRequest request, String code, S3Exception answer) {
     return switch (code) {
       case "NoSuchKey" -> noSuchKey(request, answer);
@@ -109,14 +108,14 @@ final class Answers {
           "RequestLimitExceeded",
           "ServiceUnavailable" ->
           new ObjectResult.Throttled();
-      // Told with 400, and yet of this attempt only.
+      // These have status 400 but affect only this attempt.
       case "RequestTimeout",
           "IncompleteBody",
           "BadDigest",
           "XAmzContentSHA256Mismatch",
           "InvalidDigest" ->
           unclear(answer);
-      // Of a new bucket, until its name is known everywhere.
+      // Returned for a new bucket until its name has propagated.
       case "TemporaryRedirect" -> unclear(answer);
       case "NoSuchBucket" ->
           refused("there is no such bucket: create it, or correct its name or region");
@@ -128,7 +127,7 @@ final class Answers {
           refused(
               "it does not know these credentials (%s): check the access key and its secret"
                   .formatted(said(answer)));
-      // Ceph's gateway; MinIO, for a bucket and for its disks.
+      // Ceph's quota error, and MinIO's errors for a bucket quota and for full disks.
       case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" -> full(answer);
       case "InvalidObjectState" ->
           refused(
@@ -207,8 +206,8 @@ final class Answers {
   }
 
   /**
-   * Whether an answer that all is well is a page for people, as of a gateway that wants a login or
-   * is being maintained: then nothing was done.
+   * Returns true if a successful response is an HTML page, such as a gateway's login or maintenance
+   * page. Such a response does not confirm the request.
    */
   static boolean isPage(SdkHttpResponse response) {
     return response
@@ -223,7 +222,7 @@ final class Answers {
     return code == null ? "" : code;
   }
 
-  /** What the answer says, in its own words. */
+  /** Returns the response's error code and message, or its status if it has no code. */
   private static String said(S3Exception answer) {
     AwsErrorDetails details = answer.awsErrorDetails();
     String message = details == null ? null : details.errorMessage();
@@ -242,7 +241,7 @@ final class Answers {
         .flatMap(response -> response.firstMatchingHeader(name));
   }
 
-  /** The cause that says most: the SDK wraps the network's errors several times. */
+  /** Returns the root cause's message. The SDK wraps network errors several times. */
   private static String innermost(Throwable failure) {
     Throwable cause = failure;
     for (int depth = 0; depth < DEPTH_MAX && cause.getCause() != null; depth++) {

@@ -47,9 +47,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * A bucket behind the S3 protocol. Each request is one attempt: the SDK's retries are off, and its
- * HTTP client repeats nothing by itself. On {@code Stored} the object is as durable as the store
- * makes it; an error leaves behind what {@link ObjectResult} says.
+ * An object store accessed through the S3 protocol. Each request is a single attempt: SDK retries
+ * are disabled and the HTTP client does not retry. After {@code Stored}, the object has the
+ * durability that the store provides. {@link ObjectResult} describes the state after an error.
  */
 public final class AwsObjectStore implements ObjectStore {
   private static final int CONNECTIONS_MAX = 128;
@@ -57,7 +57,7 @@ public final class AwsObjectStore implements ObjectStore {
   private static final int NETWORK_THREADS = 2;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Beyond any timeout of an attempt, which ends it first. */
+  /** A network timeout long enough that the attempt's own timeout expires first. */
   private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
   private final BucketAccess access;
@@ -66,7 +66,9 @@ public final class AwsObjectStore implements ObjectStore {
   private final S3AsyncClient client;
   private final SdkEventLoopGroup network;
 
-  /** Signing takes time, and to find credentials the SDK may ask files and the network. */
+  /**
+   * Sends off the caller's thread: signing takes time, and loading credentials may block on I/O.
+   */
   private final ExecutorService senders =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-send-", 0).factory());
 
@@ -82,7 +84,7 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   /**
-   * Opens a bucket. Asks nothing of it yet.
+   * Creates a client for a bucket without sending a request to it.
    *
    * @throws IllegalArgumentException if no region is given or found
    */
@@ -112,12 +114,12 @@ public final class AwsObjectStore implements ObjectStore {
             .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            // A body in chunks needs a server that unpacks them, and ours fit into one piece.
+            // Chunked encoding needs server support, and our bodies are small enough without it.
             .serviceConfiguration(
                 S3Configuration.builder()
                     .pathStyleAccessEnabled(access.pathStyle())
                     .chunkedEncodingEnabled(false)
-                    // Not every server answers it, and the SDK would wait for that without end.
+                    // Some servers never send 100 Continue, and the SDK would wait indefinitely.
                     .expectContinueEnabled(false)
                     .build());
     BucketAccess.Keys keys = access.keys();
@@ -138,8 +140,8 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   /**
-   * The region that the environment or the profile names. Servers other than Amazon's mostly have
-   * one and take any name for it, so that the machine's own is not asked for where none is named.
+   * Returns the region from the environment or profile, or us-east-1. Most non-AWS servers have one
+   * region and accept any name for it, so instance metadata is not queried.
    */
   private static Region configuredRegion() {
     var named =
@@ -158,7 +160,7 @@ public final class AwsObjectStore implements ObjectStore {
     try {
       senders.execute(() -> send(request, answer));
     } catch (RejectedExecutionException e) {
-      // Closed: the attempts know it, or will at once.
+      // The store is closed or closing.
       answer.complete(new ObjectResult.Unclear("the store was closed"));
     }
   }
@@ -169,12 +171,12 @@ public final class AwsObjectStore implements ObjectStore {
     }
     try {
       CompletableFuture<ObjectResult> attempt = attempt(request);
-      // Who waits no longer needs the connection no longer.
+      // Release the connection once the caller has stopped waiting.
       var unusedCut = answer.thenRun(() -> attempt.cancel(true));
       var unusedTold =
           attempt.whenComplete((result, failure) ->
               answer.complete(failure == null ? result : answers.of(request, failure)));
-    } catch (Throwable e) { // nobody watches this thread
+    } catch (Throwable e) { // an uncaught exception on this thread would be lost
       answer.complete(answers.of(request, e));
     }
   }
@@ -252,7 +254,7 @@ public final class AwsObjectStore implements ObjectStore {
 
   private ObjectResult listed(ListObjectsV2Response page) {
     if (page.isTruncated() == null && page.name() == null) {
-      return without(page, "a list"); // the SDK makes an empty one of anything
+      return without(page, "a list"); // the SDK parses any other body as an empty list
     }
     List<ObjectResult.Item> items =
         page.contents().stream()
@@ -263,7 +265,7 @@ public final class AwsObjectStore implements ObjectStore {
         page, new ObjectResult.Listed(items, more ? page.nextContinuationToken() : null));
   }
 
-  /** The result of what was sent; to cancel it cancels what was sent. */
+  /** Returns a future of {@code result} whose cancellation also cancels {@code sent}. */
   private static CompletableFuture<ObjectResult> linked(
       CompletableFuture<?> sent, CompletableFuture<? extends ObjectResult> result) {
     CompletableFuture<ObjectResult> linked = new CompletableFuture<>();
@@ -284,7 +286,7 @@ public final class AwsObjectStore implements ObjectStore {
     return linked;
   }
 
-  /** What an answer that all is well means, unless it is not the store's. */
+  /** Returns {@code meaning}, or an unknown outcome if the response is an HTML page. */
   private ObjectResult unlessPage(SdkResponse answer, ObjectResult meaning) {
     return Answers.isPage(answer.sdkHttpResponse())
         ? new ObjectResult.Unclear(
@@ -310,7 +312,7 @@ public final class AwsObjectStore implements ObjectStore {
                 .array());
   }
 
-  /** Runs work that may block, until this store is closed. */
+  /** Returns an executor for blocking work, which is shut down with this store. */
   public Executor aside() {
     return senders;
   }

@@ -6,17 +6,18 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a bucket is and how its server wants to be spoken to.
+ * The location of a bucket and the options for accessing it.
  *
- * @param bucket its name
- * @param region null: as the environment or the profile has it
- * @param endpoint null: Amazon's of the region
- * @param pathStyle the bucket's name stands in the path, not in the host's name
- * @param keys null: those of the SDK's default chain (environment, profile, role of the machine)
- * @param checksums whether writes carry {@code x-amz-checksum-crc32c}, so that a store refuses what
- *     was damaged on the way; older servers do not take it
- * @param quotedEtags whether {@code If-Match} has its ETag in quotes: Amazon's takes both forms,
- *     Ceph's gateway only the bare one
+ * @param bucket the bucket name
+ * @param region the region, or null to take it from the environment or profile
+ * @param endpoint the endpoint, or null for the region's AWS endpoint
+ * @param pathStyle whether the bucket name goes in the path instead of the host name
+ * @param keys the credentials, or null for the SDK's default chain (environment, profile, instance
+ *     role)
+ * @param checksums whether writes carry {@code x-amz-checksum-crc32c}, so that the store rejects
+ *     data corrupted in transit; older servers do not accept this header
+ * @param quotedEtags whether the ETag in {@code If-Match} is quoted; Amazon S3 accepts both forms,
+ *     but Ceph's gateway only the unquoted one
  */
 public record BucketAccess(
     String bucket,
@@ -35,37 +36,37 @@ public record BucketAccess(
     }
   }
 
-  /** A bucket at Amazon, by the SDK's defaults. */
+  /** Returns the settings for an Amazon S3 bucket, using the SDK's defaults. */
   public static BucketAccess amazon(String bucket, @Nullable String region) {
     return new BucketAccess(bucket, region, null, false, null, true, false);
   }
 
-  /** A bucket at another server, which has its name in the path. */
+  /** Returns the settings for path-style access to a bucket at a custom endpoint. */
   public static BucketAccess at(URI endpoint, String bucket) {
     return new BucketAccess(bucket, null, endpoint, true, null, true, false);
   }
 
-  /** This bucket in another region; null: as the environment has it. */
+  /** Returns a copy with the given region. Null selects the region from the environment. */
   public BucketAccess withRegion(@Nullable String other) {
     return new BucketAccess(bucket, other, endpoint, pathStyle, keys, checksums, quotedEtags);
   }
 
-  /** This bucket with other keys; null: those of the SDK's default chain. */
+  /** Returns a copy with the given credentials. Null selects the SDK's default chain. */
   public BucketAccess withKeys(@Nullable Keys other) {
     return new BucketAccess(bucket, region, endpoint, pathStyle, other, checksums, quotedEtags);
   }
 
-  /** This bucket with or without checksums. */
+  /** Returns a copy with checksums enabled or disabled. */
   public BucketAccess withChecksums(boolean wanted) {
     return new BucketAccess(bucket, region, endpoint, pathStyle, keys, wanted, quotedEtags);
   }
 
-  /** This bucket with ETags quoted or bare. */
+  /** Returns a copy that sends quoted or unquoted ETags. */
   public BucketAccess withQuotedEtags(boolean wanted) {
     return new BucketAccess(bucket, region, endpoint, pathStyle, keys, checksums, wanted);
   }
 
-  /** Where it is, for people. */
+  /** Returns the bucket's name and location for use in messages. */
   public String place() {
     if (endpoint != null) {
       return bucket + " at " + endpoint;

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.nio.netty.ProxyConfiguration;
 
 /**
- * The proxy that the environment puts between us and a store ({@code HTTPS_PROXY}, {@code
- * HTTP_PROXY}, or the JVM's properties of that purpose), by the same rules as the HTTP client. Its
- * answers look like the store's, and people forget that it is there.
+ * Detects a proxy configured by {@code HTTPS_PROXY}, {@code HTTP_PROXY} or system properties, using
+ * the same rules as the HTTP client. Error messages name the proxy because it is easily overlooked
+ * and its responses appear to come from the store.
  */
 final class EnvironmentProxy {
   private EnvironmentProxy() {}
 
-  /** Names it behind the name of a place; nothing if there is none in the way. */
+  /** Returns a message suffix that names the proxy, or an empty string if none applies. */
   static String named(@Nullable URI endpoint) {
     ProxyConfiguration proxy = ProxyConfiguration.builder().build();
     String host = endpoint == null ? null : endpoint.getHost();

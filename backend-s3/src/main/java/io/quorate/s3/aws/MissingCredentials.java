@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * Why the SDK found no credentials. Its message lists what each source said, most of them that
- * nobody has set them up; what matters is the one that somebody has.
+ * Extracts the reason why the SDK found no credentials. The SDK's message lists an error for every
+ * provider, but only that of a provider the user has configured is useful.
  */
 final class MissingCredentials {
   private static final String FIRST_WORDS = "Unable to load credentials from any of the providers";
@@ -27,13 +27,13 @@ final class MissingCredentials {
 
   private MissingCredentials() {}
 
-  /** Whether a request failed for want of credentials. */
+  /** Returns true if the failure was caused by missing credentials. */
   static boolean isCauseOf(Throwable failure) {
     return failure instanceof SdkClientException
         && String.valueOf(failure.getMessage()).startsWith(FIRST_WORDS);
   }
 
-  /** What the source said that somebody has set up; empty: there is none. */
+  /** Returns the error of the first configured provider, or empty if none is configured. */
   static Optional<String> reason(Throwable failure) {
     return SOURCE
         .matcher(String.valueOf(failure.getMessage()))

@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Buckets behind the S3 protocol, by the AWS SDK.
+ * Internal: Access to S3-compatible buckets through the AWS SDK.
  *
- * <p>Starting point: {@link io.quorate.s3.aws.AwsObjectStore}; {@code Answers} has what each error
- * of a store means.
+ * <p>Starting point: {@link io.quorate.s3.aws.AwsObjectStore}. {@code Answers} classifies store
+ * errors.
  */
 @NullMarked
 package io.quorate.s3.aws;

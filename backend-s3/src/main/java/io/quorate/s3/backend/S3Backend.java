@@ -10,12 +10,12 @@ import io.quorate.s3.S3Config;
 import io.quorate.s3.codec.S3Codec;
 import io.quorate.s3.protocol.S3Replica;
 
-/** The S3 backend: makes replicas of one configuration. Safe for several threads. */
+/** The S3 backend, a factory for replicas that share one configuration. Thread-safe. */
 public final class S3Backend implements Backend {
   private final S3Config config;
   private final MessageCodec codec = new S3Codec();
 
-  /** A backend whose replicas are configured alike. */
+  /** Creates a backend whose replicas use the given configuration. */
   public S3Backend(S3Config config) {
     this.config = config;
   }

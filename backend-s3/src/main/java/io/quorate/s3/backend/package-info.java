@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The S3 backend as the runtime sees it.
+ * Internal: The runtime's entry point to the S3 backend.
  *
  * <p>Starting point: {@link io.quorate.s3.backend.S3Backend}.
  */

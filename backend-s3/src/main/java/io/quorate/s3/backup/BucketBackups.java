@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backups in a bucket:
+ * Stores backups in a bucket.
  *
  * <pre>
  * {prefix}/{name}/{attempt}-{part}
  * {prefix}/{name}/manifest           written last: "parts=ATTEMPT NUMBER", then the manifest
  * </pre>
  *
- * <p>Without a manifest there is no backup, whatever parts there are.
+ * <p>A backup exists only once its manifest does, regardless of which parts are present.
  */
 public final class BucketBackups implements BackupStore {
   private static final int PART_BYTES = 8 << 20;
@@ -45,10 +45,10 @@ public final class BucketBackups implements BackupStore {
   private final String base;
 
   /**
-   * Backups in an open store, which is closed with this.
+   * Creates a backup store that takes ownership of an open object store.
    *
-   * @param address of the place, for people
-   * @param prefix what all keys begin with, without a slash at its end; empty for none
+   * @param address the location, for use in messages
+   * @param prefix the prefix of all keys, without a trailing slash; may be empty
    */
   public BucketBackups(ObjectStore store, String address, String prefix) {
     this.store = store;
@@ -99,7 +99,10 @@ public final class BucketBackups implements BackupStore {
         : Arrays.copyOfRange(object, firstLine(object).length() + 1, object.length);
   }
 
-  /** What it says of the parts; all of it if that is not there, so that nothing is a manifest. */
+  /**
+   * Returns the header line that names the parts. Without a newline, the header is taken to fill
+   * the object, so the manifest is empty.
+   */
   private static String firstLine(byte[] object) {
     String text = new String(object, StandardCharsets.ISO_8859_1);
     int end = text.indexOf('\n');
@@ -118,14 +121,14 @@ public final class BucketBackups implements BackupStore {
         return new Joined(name, words[0].substring(FIRST.length()), Integer.parseInt(words[1], 10));
       }
     } catch (NumberFormatException e) {
-      // Told below, as whatever else it may be.
+      // Reported below, like any other malformed header.
     }
     throw new DamagedBackup(describe(name), "it does not say of what parts it consists");
   }
 
   @Override
   public void delete(String name) throws IOException {
-    calls.delete(base + name + MANIFEST); // without it the rest is no backup
+    calls.delete(base + name + MANIFEST); // first, so that no partial backup looks complete
     for (String key : keysOf(name)) {
       calls.delete(key);
     }
@@ -145,7 +148,7 @@ public final class BucketBackups implements BackupStore {
     store.close();
   }
 
-  /** Parts that become a backup with their manifest. */
+  /** Uploaded parts, which become a backup when the manifest is written. */
   private final class Parts implements Draft {
     private final String name;
     private final byte[] manifest;
@@ -177,7 +180,7 @@ public final class BucketBackups implements BackupStore {
       object.writeBytes(
           (FIRST + attempt + " " + out.parts() + "\n").getBytes(StandardCharsets.ISO_8859_1));
       object.writeBytes(manifest);
-      // A request without an answer may be executed, even later. Only a clear "no" frees the parts.
+      // An unanswered request may still execute. Delete the parts only after a definite rejection.
       referenced = true;
       if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
         referenced = false;
@@ -187,7 +190,7 @@ public final class BucketBackups implements BackupStore {
       BlockingStore.cleanUp(() -> {
         for (String key : keysOf(name)) {
           if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
-            calls.delete(key); // of attempts that can no longer become a backup
+            calls.delete(key); // left by an attempt that can no longer be published
           }
         }
       });
@@ -206,7 +209,7 @@ public final class BucketBackups implements BackupStore {
     }
   }
 
-  /** The parts one after the other; the next one is on its way. */
+  /** Reads the parts in sequence and prefetches the next one. */
   private final class Joined extends BlockInputStream {
     private final String name;
     private final String attempt;

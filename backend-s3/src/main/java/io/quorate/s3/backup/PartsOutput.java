@@ -10,16 +10,13 @@ import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
-/**
- * Cuts a stream into parts, each an object; some of them are on their way at a time. For one
- * thread.
- */
+/** Splits a stream into parts and uploads each as an object, several at a time. Not thread-safe. */
 final class PartsOutput extends OutputStream {
   private static final int UNDER_WAY_MAX = 3;
 
-  /** Makes the objects. */
+  /** Builds the upload request for each part. */
   interface Maker {
-    /** The writing of one part; they count from 0. Nobody changes the bytes afterwards. */
+    /** Returns the request for a part, numbered from 0. The bytes are not modified afterwards. */
     ObjectRequest write(int part, byte[] bytes);
   }
 
@@ -38,7 +35,7 @@ final class PartsOutput extends OutputStream {
     this.maker = maker;
   }
 
-  /** How many there are; all of them once it is closed. */
+  /** Returns the number of parts so far, which is final once the stream is closed. */
   int parts() {
     return parts;
   }
@@ -79,22 +76,22 @@ final class PartsOutput extends OutputStream {
     underWay.add(calls.begin(maker.write(parts++, bytes)));
   }
 
-  /** Waits until no more than so many are on their way. */
+  /** Waits until at most {@code left} uploads are in flight. */
   private void finish(int left) throws IOException {
     while (underWay.size() > left) {
       ObjectResult unused = calls.finish(underWay.element());
-      underWay.remove(); // not before: it may still arrive if this thread is interrupted
+      underWay.remove(); // only now: after an interrupt, settle() must still wait for it
     }
   }
 
-  /** Waits until nothing is on its way any more, whatever came of it: so that it can be deleted. */
+  /** Waits for all uploads to succeed or fail, so that the parts can then be deleted. */
   void settle() {
     for (BlockingStore.Pending begun = underWay.poll(); begun != null; begun = underWay.poll()) {
-      ObjectResult unused = begun.answer().join(); // the store answers in time, whatever happens
+      ObjectResult unused = begun.answer().join(); // bounded by the store's timeout
     }
   }
 
-  /** Writes what is left; all parts are stored on return. */
+  /** Uploads the remaining bytes and waits until all parts are stored. */
   @Override
   public void close() throws IOException {
     if (filled > 0) {

@@ -24,9 +24,8 @@ import java.security.MessageDigest;
 import java.util.UUID;
 
 /**
- * Founds a group that begins with a backup: its snapshot first, as a leader would publish it, and
- * last the root, which makes it a group. Whatever fails before leaves objects to which nothing
- * refers.
+ * Bootstraps a group from a backup. It writes the snapshot as a leader would, and then the root,
+ * which creates the group. A failure before that leaves only unreferenced objects.
  */
 public final class RestoredRoot {
   private final BlockingStore calls;
@@ -34,9 +33,9 @@ public final class RestoredRoot {
   private final GroupId name;
 
   /**
-   * A group that may be there or not.
+   * Creates an instance for a group that may or may not exist.
    *
-   * @param prefix what all keys of the store begin with, as configured
+   * @param prefix the configured key prefix
    */
   public RestoredRoot(ObjectStore store, String prefix, GroupId name) {
     this.calls = BlockingStore.forBackups(store);
@@ -44,7 +43,7 @@ public final class RestoredRoot {
     this.name = name;
   }
 
-  /** Says that there is a group already; empty if there is none. */
+  /** Returns an error message if the group already exists, or an empty string otherwise. */
   public String occupant() throws IOException {
     return calls.get(keys.root()) == null ? "" : taken();
   }
@@ -58,9 +57,9 @@ public final class RestoredRoot {
   }
 
   /**
-   * Founds it.
+   * Creates the group.
    *
-   * @param leader who begins; others take over if it does not start
+   * @param leader the initial leader; another replica takes over if it does not start
    */
   public void found(NodeId leader, GroupSeed seed, int partBytes) throws IOException {
     if (!occupant().isEmpty()) {
@@ -69,7 +68,7 @@ public final class RestoredRoot {
     UUID group = UUID.randomUUID();
     Leader first = new Leader(leader, UUID.randomUUID());
     SnapshotRef draft = seed.snapshot();
-    // Parts say of what slot, epoch and nonce they are; the rest is not known yet.
+    // Parts need only the slot, epoch and nonce. The size is not known yet.
     SnapshotPlace place =
         new SnapshotPlace(
             draft.slot(),
@@ -100,7 +99,7 @@ public final class RestoredRoot {
               first,
               manifest.place(place.nonce()),
               snapshot.timeFloorNanos());
-      // A request without an answer may be executed, even later. Only a clear "no" frees the parts.
+      // An unanswered request may still execute. Delete the parts only after a definite rejection.
       referenced = true;
       if (!calls.create(keys.root(), root.bytes())) {
         referenced = false;
@@ -123,7 +122,7 @@ public final class RestoredRoot {
     return draft.completed(parts.sizeBytes(), sum.digest());
   }
 
-  /** What is left, a leader finds later. */
+  /** Tries to delete the snapshot. A leader's sweeper later removes any remaining objects. */
   private void remove(SnapshotPlace place, int parts) {
     BlockingStore.cleanUp(() -> {
       calls.delete(keys.manifest(place));

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Backups in a bucket, and groups that begin with one. Unlike a replica, whoever works
- * here blocks until the store has answered.
+ * Internal: Stores backups in a bucket and restores groups from backups. Unlike a replica, these
+ * classes block until the store responds.
  *
  * <p>Starting points: {@link io.quorate.s3.backup.BucketBackups} and {@link
  * io.quorate.s3.backup.RestoredRoot}.

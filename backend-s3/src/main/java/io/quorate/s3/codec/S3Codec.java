@@ -31,8 +31,8 @@ import io.quorate.s3.message.S3Message.ReadIndexReply;
 import java.util.List;
 
 /**
- * The messages of the S3 backend as protobuf heads with entries beside them. Stateless, safe for
- * several threads. What it decodes is well-formed: an entry is whole and of no later epoch than its
+ * Encodes S3 backend messages as a protobuf header with entries as attachments. Stateless and
+ * thread-safe. Decoding verifies that an entry is intact and that its epoch is not later than the
  * sender's.
  */
 public final class S3Codec implements MessageCodec {

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The messages of the S3 backend as protobuf.
+ * Internal: The protobuf encoding of S3 backend messages.
  *
  * <p>Starting point: {@link io.quorate.s3.codec.S3Codec}.
  */

@@ -14,9 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Locks on the keys of one folder, between threads and between processes: each key has one byte of
- * the lock file, and several keys may have the same one. A process that is killed leaves none
- * behind. Safe for several threads, each of which holds one at a time.
+ * Striped locks on the keys of one directory, effective across threads and processes. Each key maps
+ * to one byte of a lock file, and keys may share a byte. The locks of a killed process are
+ * released. Thread-safe, but a thread may hold only one lock at a time.
  */
 final class FolderLocks implements AutoCloseable {
   static final int LOCKS = 1024;
@@ -25,8 +25,8 @@ final class FolderLocks implements AutoCloseable {
   private static final long PAUSE_MAX_NANOS = 10_000_000;
 
   /**
-   * Folders open in this process. POSIX locks belong to the process, and closing any handle of the
-   * lock file would release them all: there is one handle, whoever uses it.
+   * The lock files open in this process. POSIX locks belong to the process, and closing any handle
+   * to the file releases all of them, so all users share one handle.
    */
   private static final Map<Path, FolderLocks> OPEN_HERE = new HashMap<>();
 
@@ -45,17 +45,17 @@ final class FolderLocks implements AutoCloseable {
     }
   }
 
-  /** What is done under a lock. */
+  /** An action that runs under a lock. */
   interface Work<T> {
     /**
-     * Does it.
+     * Runs the action.
      *
-     * @param lock number of the lock, below {@link #LOCKS}
+     * @param lock the index of the held lock, less than {@link #LOCKS}
      */
     T run(int lock) throws IOException;
   }
 
-  /** The locks of a folder, to be closed by each who opened them. */
+  /** Returns the shared locks of a directory. Each caller must close them once. */
   static FolderLocks open(Path folder) throws IOException {
     Path file = folder.toRealPath().resolve("lock");
     synchronized (OPEN_HERE) {
@@ -69,7 +69,7 @@ final class FolderLocks implements AutoCloseable {
     }
   }
 
-  /** Does the work while nobody else, here or elsewhere, works on the key. */
+  /** Runs an action with exclusive access to the key across threads and processes. */
   <T> T with(String key, Work<T> work) throws IOException {
     int number = Math.floorMod(mix(key.hashCode()), LOCKS);
     threads[number].lock();
@@ -84,11 +84,11 @@ final class FolderLocks implements AutoCloseable {
   }
 
   /**
-   * Locks one byte against other processes. To the kernel all threads of a process are one owner:
-   * where one of them holds what another process waits for, and a second waits for what that one
-   * holds, it sees a deadlock and refuses to wait (EDEADLK; its text is in the machine's language).
-   * There is none, since each thread ends its work without a second lock. So we ask until it is
-   * free; whatever else was wrong is told by that, too.
+   * Locks one byte against other processes. The kernel treats all threads of a process as one
+   * owner, so it reports EDEADLK when threads of two processes each wait for a lock that the other
+   * process holds. This is not a real deadlock, because no thread takes a second lock. The error
+   * text is localized and cannot be matched, so any I/O error falls back to polling, which throws
+   * again if the error has another cause.
    */
   private FileLock lock(int number) throws IOException {
     try {

@@ -24,12 +24,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object store in a folder of a local disk, for any number of processes on one machine. What is
- * answered as stored is synced: it survives {@code kill -9} and a power failure. A file is whole or
- * not there, and is never changed. Not for network file systems, whose locks and renames promise
- * less.
+ * An object store in a local directory, shared by any number of processes on one machine.
+ * Acknowledged writes are synced and survive {@code kill -9} and power failure. Files appear
+ * atomically and are never modified in place. Do not use it on network file systems, whose locks
+ * and renames have weaker guarantees.
  *
- * <p>ETags are those of most S3 servers: equal bytes have equal ones.
+ * <p>As on most S3 servers, equal contents have equal ETags.
  */
 public final class FolderStore implements ObjectStore {
   private static final int THREADS = 8;
@@ -57,9 +57,9 @@ public final class FolderStore implements ObjectStore {
   }
 
   /**
-   * Opens a folder; makes it if it is not there.
+   * Opens a directory, creating it if necessary.
    *
-   * @throws IOException if it cannot be used; the message says which folder
+   * @throws IOException if the directory cannot be used; the message names it
    */
   public static FolderStore open(Path folder) throws IOException {
     try {
@@ -79,7 +79,7 @@ public final class FolderStore implements ObjectStore {
     CompletableFuture<ObjectResult> answer = attempts.begin(request, timeoutNanos, listener);
     try {
       workers.execute(() -> {
-        // Nobody waits any more: what was not begun need not be.
+        // Skip a request that timed out in the queue.
         if (!answer.isDone()) {
           answer.complete(execute(request));
         }
@@ -193,19 +193,19 @@ public final class FolderStore implements ObjectStore {
   @Override
   public void close() {
     if (closed.getAndSet(true)) {
-      return; // The locks are shared, and are given back once.
+      return; // The locks are shared and must be released only once.
     }
     workers.shutdown();
     try {
-      // Those that have begun end soon, and their answers are worth having. One that hangs keeps
-      // its lock until the process ends.
+      // Let running requests finish and deliver their results. A request that hangs keeps its lock
+      // until the process exits.
       if (workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         locks.close();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      // Nothing depends on the closing of a file that has no bytes.
+      // The lock file is empty, so a failed close loses no data.
       broken = ObjectFiles.reason(e);
     }
     attempts.close();

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys as names of files. A part of a key between slashes becomes a name of small letters, digits,
- * {@code -} and {@code _}; every other byte of it becomes {@code %} and two hex digits, so that
- * file systems that fold case, or forbid some characters, keep all keys apart. The last name ends
- * in {@value #SUFFIX}: an object and a folder of the same key do not meet.
+ * Maps object keys to file names. Each slash-separated segment becomes one name. Lowercase letters,
+ * digits, {@code -} and {@code _} are kept and all other bytes are percent-encoded, so keys stay
+ * distinct on file systems that ignore case or forbid some characters. The last name ends in
+ * {@value #SUFFIX}, so an object never collides with a directory.
  */
 public final class KeyPaths {
-  /** Ends the names of files that are objects. */
+  /** The file name suffix of objects. */
   public static final String SUFFIX = ".object";
 
   private static final int NAME_MAX = 255;
@@ -21,7 +21,7 @@ public final class KeyPaths {
 
   private KeyPaths() {}
 
-  /** The names of the folders and of the file of a key. */
+  /** Returns the directory names and the file name for a key. */
   public static List<String> names(String key) {
     List<String> names = folders(key);
     String last = key.substring(key.lastIndexOf('/') + 1);
@@ -29,7 +29,7 @@ public final class KeyPaths {
     return names;
   }
 
-  /** The names of the folders of a key, or of what begins so. */
+  /** Returns the directory names for a key or key prefix. */
   static List<String> folders(String key) {
     List<String> names = new ArrayList<>();
     int start = 0;
@@ -40,12 +40,12 @@ public final class KeyPaths {
     return names;
   }
 
-  /** Whether all names are short enough for file systems. */
+  /** Returns true if all names are within the file name length limit. */
   public static boolean fits(List<String> names) {
     return names.stream().allMatch(name -> name.length() <= NAME_MAX);
   }
 
-  /** The key that has these names. */
+  /** Returns the key that maps to the given names. */
   public static String key(List<String> names) {
     StringBuilder key = new StringBuilder();
     for (String name : names.subList(0, names.size() - 1)) {

@@ -18,10 +18,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a folder: {@code objects/} has one immutable file an object, {@code tmp/} what is
- * being written. A file gets its name when its bytes are durable, so that it is whole or not there;
- * if they could not be synced, whoever tries again writes all of them anew. Whoever calls holds the
- * lock of the key.
+ * The files of a directory store. {@code objects/} holds one immutable file per object, and {@code
+ * tmp/} holds writes in progress. A file is renamed into place only after it is synced, so it is
+ * either complete or absent. After a failed sync, a retry rewrites the whole file. Callers must
+ * hold the key's lock.
  */
 public final class ObjectFiles {
   private static final int ATTEMPTS_MAX = 1000;
@@ -29,7 +29,7 @@ public final class ObjectFiles {
   private final Path objects;
   private final Path tmp;
 
-  /** Opens the files of a folder, and makes sure that all of their names are on the disk. */
+  /** Opens a directory and makes all of its existing directory entries durable. */
   public ObjectFiles(Path folder) throws IOException {
     objects = folder.resolve("objects");
     tmp = folder.resolve("tmp");
@@ -39,7 +39,7 @@ public final class ObjectFiles {
     syncFolders(objects);
   }
 
-  /** A process that was killed, or whose sync failed, left names that may not be on the disk. */
+  /** Syncs a directory tree, in which a crash or failed sync may have left unsynced entries. */
   private static void syncFolders(Path folder) throws IOException {
     for (String child : children(folder)) {
       if (!child.endsWith(KeyPaths.SUFFIX)) {
@@ -49,17 +49,17 @@ public final class ObjectFiles {
     try {
       sync(folder);
     } catch (NoSuchFileException e) {
-      // It went with its last object; the folder above is next.
+      // Removed with its last object. The parent is synced next.
     }
   }
 
-  /** One object. */
+  /** The content and ETag of an object. */
   record Contents(byte[] bytes, String etag) {}
 
   /** A file found by a walk. */
   record Place(List<String> names, long sizeBytes) {}
 
-  /** A sync failed: nobody knows what is on the disk. */
+  /** Thrown when a sync fails, which leaves the state on disk unknown. */
   public static final class SyncFailed extends IOException {
     private SyncFailed(IOException cause) {
       super(cause.getMessage(), cause);
@@ -70,7 +70,7 @@ public final class ObjectFiles {
     return Files.exists(path(names));
   }
 
-  /** The object; null: there is none. */
+  /** Returns the object, or null if it does not exist. */
   @Nullable Contents read(List<String> names) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(path(names));
@@ -81,10 +81,10 @@ public final class ObjectFiles {
   }
 
   /**
-   * Writes or replaces an object; it is durable on return.
+   * Writes or replaces an object durably.
    *
-   * @param lock number of the lock that the caller holds: whoever holds it next writes over what a
-   *     killed process left behind
+   * @param lock the index of the caller's lock; it names the temporary file, so the next holder
+   *     overwrites any file left by a killed process
    */
   void write(List<String> names, byte[] bytes, int lock) throws IOException {
     Path fresh = tmp.resolve(Integer.toString(lock));
@@ -95,20 +95,20 @@ public final class ObjectFiles {
       whole = true;
     } finally {
       if (!whole) {
-        Files.deleteIfExists(fresh); // on a full disk its beginning would take what is left
+        Files.deleteIfExists(fresh); // a partial file would use up the remaining disk space
       }
     }
     publish(fresh, names);
   }
 
   /**
-   * Gives a file its place, over what was there; both are durable on return.
+   * Atomically and durably moves a file into place, replacing any existing object.
    *
-   * @param fresh on the same file system, and synced
+   * @param fresh a synced file on the same file system
    */
   public void publish(Path fresh, List<String> names) throws IOException {
     Path file = path(names);
-    // Folders come and go with their last object: another key's deletion may take ours away.
+    // Retry, because deleting another key may concurrently remove our still empty directory.
     for (int attempt = 1; ; attempt++) {
       try {
         Files.createDirectories(parent(file));
@@ -121,14 +121,14 @@ public final class ObjectFiles {
         }
       }
     }
-    // Up to the top: a folder above may be another writer's, who has not yet synced it.
+    // Sync every ancestor: another writer may have created one and not yet synced it.
     for (Path folder = parent(file); !folder.equals(objects); folder = parent(folder)) {
       sync(folder);
     }
     sync(objects);
   }
 
-  /** Deletes an object if there is one, and the folders that it leaves empty. */
+  /** Deletes an object if it exists, and any directories that become empty. */
   public void delete(List<String> names) throws IOException {
     Path file = path(names);
     if (!Files.deleteIfExists(file)) {
@@ -146,16 +146,16 @@ public final class ObjectFiles {
     try {
       sync(folder);
     } catch (NoSuchFileException e) {
-      // Somebody else deleted the last object beside ours, and syncs above.
+      // A concurrent delete removed this directory and syncs its parent.
       sync(objects);
     }
   }
 
   /**
-   * Finds objects below some folders, in the order of their names.
+   * Lists the objects under a directory in name order.
    *
-   * @param after names of the last object of an earlier walk; empty: from the beginning
-   * @param countMax at least one more is looked for, so that the caller sees that there are more
+   * @param after the names of the last object of the previous page, or empty for the first page
+   * @param countMax the page size; one extra object is returned if there are more
    */
   List<Place> walk(List<String> folders, List<String> after, int countMax) throws IOException {
     List<Place> found = new ArrayList<>();
@@ -183,7 +183,7 @@ public final class ObjectFiles {
         try {
           found.add(new Place(List.copyOf(names), Files.size(path)));
         } catch (NoSuchFileException e) {
-          // Deleted since its folder was read.
+          // Deleted since its directory was read.
         }
       }
       names.remove(names.size() - 1);
@@ -206,7 +206,7 @@ public final class ObjectFiles {
     return names;
   }
 
-  /** Where an object is if there is one. */
+  /** Returns the path of an object, whether or not it exists. */
   public Path path(List<String> names) {
     Path path = objects;
     for (String name : names) {
@@ -238,13 +238,13 @@ public final class ObjectFiles {
     }
   }
 
-  /** Whether something failed for lack of room on the disk. */
+  /** Returns true if the exception indicates a full disk or an exceeded quota. */
   public static boolean isFull(Exception e) {
     String reason = reason(e);
     return reason.contains("No space left") || reason.contains("quota exceeded");
   }
 
-  /** What happened, for people. */
+  /** Returns the exception's message, or its class name if it has none. */
   public static String reason(Throwable e) {
     String message = e.getMessage();
     return message == null ? e.getClass().getSimpleName() : message;

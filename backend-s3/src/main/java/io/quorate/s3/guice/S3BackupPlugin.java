@@ -11,7 +11,7 @@ import io.quorate.s3.backup.BucketBackups;
 import io.quorate.s3.storage.StorePlace;
 
 /**
- * Backups at {@code s3://bucket/prefix}, whatever the backend of their groups.
+ * Stores backups at {@code s3://bucket/prefix} for groups of any backend.
  *
  * @hidden
  */

@@ -30,12 +30,12 @@ public final class S3Plugin implements BackendPlugin {
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofHours(1);
 
-  /** The default when files were written that set a longer heartbeat interval alone. */
+  /** The former default, kept for configurations that set only a long heartbeat interval. */
   private static final Duration FAILURE_TIMEOUT_BEFORE = Duration.ofSeconds(3);
 
   private static final long GIBIBYTE = 1L << 30;
 
-  /** Everything that the section says. */
+  /** The parsed configuration section. */
   record Settings(S3Config config, StorePlace place) {}
 
   @Override
@@ -55,7 +55,7 @@ public final class S3Plugin implements BackendPlugin {
   }
 
   static Settings read(ConfigSection section) {
-    // Read in full before anything is refused, so that all wrong values are told at once.
+    // Read every key before validating, so that all invalid values are reported together.
     StorePlace place = StorePlace.read(section);
     String prefix = section.clusterWide().text("prefix", "");
     Supplier<Timing> timing = timing(section);
@@ -90,7 +90,7 @@ public final class S3Plugin implements BackendPlugin {
     return () -> new Timing(heartbeat, failure, stagger, quiet, stepDown, poll);
   }
 
-  /** A folder costs nothing, so that nothing is saved there. */
+  /** Reads the append settings. Writes to a directory are free, so have no default rate limit. */
   private static Supplier<Append> append(ConfigSection section, StorePlace place) {
     Append byDefault = Append.defaults();
     int perSecondByDefault = place instanceof StorePlace.Folder ? 0 : byDefault.putsPerSecondMax();
@@ -110,7 +110,10 @@ public final class S3Plugin implements BackendPlugin {
             window, bytesInFlight, batchBytes, batchCommands, linger, lingerMax, perSecond, burst);
   }
 
-  /** Who takes over waits for the lease of the leader before, by the same drift. */
+  /**
+   * Reads the read settings. They are cluster-wide, because a new leader must wait out the previous
+   * leader's lease with the same drift bound.
+   */
   private static Supplier<Reads> reads(ConfigSection section) {
     Reads byDefault = Reads.defaults();
     ConfigSection everywhere = section.clusterWide();

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log from the watermark to its end: each object whole, each linked to the one before,
- * each ended epoch with its seal; then looks what else is listed.
+ * Verifies the log from the watermark to its end: every object is intact, every entry links to its
+ * predecessor and every ended epoch has its seal. It then classifies the other listed objects.
  */
 final class LogWalk {
-  /** No leader has more slots on their way; see {@code S3Config.Append.putsInFlightMax}. */
+  /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */
   private static final int IN_FLIGHT_MAX = 16;
 
   private static final int READ_AT_ONCE = 16;
@@ -70,7 +70,7 @@ final class LogWalk {
     lookForOthers();
   }
 
-  /** H of the slot below, if a snapshot tells; otherwise the first entry has nothing to link to. */
+  /** Returns H(slot − 1) from a snapshot, or null if no snapshot ends there. */
   private @Nullable ChainHash hashBelow(long slot) {
     for (SnapshotPlace place : places()) {
       if (place.slot() == slot - 1) {
@@ -121,7 +121,7 @@ final class LogWalk {
     end = slot;
   }
 
-  /** Judges what is under a key; whether the segment goes on behind it. */
+  /** Checks one slot's object and returns true if the segment continues after it. */
   private boolean take(Segment segment, long slot, String key, byte @Nullable [] object) {
     if (object == null) {
       if (segment.open()) {
@@ -210,7 +210,9 @@ final class LogWalk {
     }
   }
 
-  /** What a list shows besides: it may show less than there is, and proves nothing but presence. */
+  /**
+   * Classifies the other listed objects. A listing may be incomplete, so it proves only presence.
+   */
   private void lookForOthers() throws IOException {
     long orphans = 0;
     long leftovers = 0;
@@ -247,7 +249,10 @@ final class LogWalk {
     judgeHole(behind);
   }
 
-  /** Slots behind the end are on their way, or never were acknowledged; unless they are too far. */
+  /**
+   * Checks for a gap in the log. Slots just past the end may be in flight or unacknowledged, but an
+   * entry beyond the maximum window proves that an object was lost.
+   */
   private void judgeHole(List<Long> behind) throws IOException {
     SnapshotPlace snapshot = root.snapshot();
     String key = keys.slot(root.epoch(), end);

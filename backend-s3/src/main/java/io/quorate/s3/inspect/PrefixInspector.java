@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes and verifies everything that one group has in a store. Blocks; reads the log from the
- * watermark on and both snapshots, so it takes as long as that takes, and costs a GET an object.
+ * Describes and verifies a group's objects in a store. It blocks while it reads the log from the
+ * watermark and both snapshots, at a cost of one GET per object.
  *
- * <p>Changes nothing, and may be run while replicas run: what they replace or delete meanwhile is
- * noticed by a changed root, and then everything is read again.
+ * <p>Inspection is read-only and may run while replicas are running. If it finds damage and the
+ * root has changed meanwhile, it starts again, for at most three rounds.
  */
 public final class PrefixInspector {
   private static final int ROUNDS_MAX = 3;
@@ -39,9 +39,9 @@ public final class PrefixInspector {
   /**
    * Inspects a group.
    *
-   * @param prefix what all keys of the store begin with, as configured
-   * @param nowNanos the time, since 1970: the last hour ends with it
-   * @throws IOException the store did not answer; what was read proves nothing
+   * @param prefix the configured key prefix
+   * @param nowNanos the current Unix time, used to count the objects written in the last hour
+   * @throws IOException if the store does not respond, in which case nothing is verified
    */
   public static PrefixReport inspect(ObjectStore store, String prefix, GroupId group, long nowNanos)
       throws IOException {
@@ -81,7 +81,7 @@ public final class PrefixInspector {
     return findings.report(0).damage();
   }
 
-  /** Damage may be nothing but a change that was made meanwhile. */
+  /** Returns true if the reported damage may be due to a concurrent change of the root. */
   private boolean isOutdated(PrefixReport report) throws IOException {
     if (report.damage().isEmpty() || report.rootVersion() == 0) {
       return false;

@@ -7,14 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What was found below a prefix.
+ * The result of inspecting a group's objects.
  *
- * @param rootVersion of the root that everything was judged by; 0 if there is none to judge by
- * @param facts name and value, in the order in which they are worth reading
- * @param notes what is no damage, but worth knowing: orphans, leftovers
- * @param damage a sentence each that names the object; empty: everything is as it was written
- * @param createdLastHour objects of the log that were written in the last hour by their own times,
- *     and are still there
+ * @param rootVersion the version of the root used for verification, or 0 if there is no valid root
+ * @param facts name-value pairs in display order
+ * @param notes harmless findings, such as orphans and leftover objects
+ * @param damage one message per problem, naming the object; empty if everything is intact
+ * @param createdLastHour the number of existing log objects whose timestamps are in the last hour
  */
 public record PrefixReport(
     long rootVersion,
@@ -43,7 +42,7 @@ public record PrefixReport(
       facts.add(Map.entry(name, String.valueOf(value)));
     }
 
-    /** Says how many there are, if there are any. */
+    /** Adds a note with the count, unless the count is zero. */
     void note(long count, String what) {
       if (count > 0) {
         notes.add(count + " " + what);
@@ -54,7 +53,7 @@ public record PrefixReport(
       notes.add(sentence);
     }
 
-    /** Keeps the first ones: a bucket that was emptied would fill the memory otherwise. */
+    /** Records damage, up to a limit so that an emptied bucket does not exhaust memory. */
     void damage(String sentence) {
       if (damage.size() < DAMAGE_MAX) {
         damage.add(sentence);

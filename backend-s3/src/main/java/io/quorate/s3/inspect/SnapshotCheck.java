@@ -17,7 +17,7 @@ import java.security.MessageDigest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the snapshots that the root names, byte for byte, and counts those that nothing names. */
+/** Verifies the full content of the root's snapshots and counts unreferenced snapshot objects. */
 final class SnapshotCheck {
   private final Root root;
   private final ObjectKeys keys;

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Describes and verifies what a group has in its bucket, without a replica and without
- * changing anything: for whoever wonders whether a backup is whole, or what a halted replica meant.
+ * Internal: Read-only inspection of a group's objects, without a replica. Use it to verify a backup
+ * or to diagnose a halted replica.
  *
  * <p>Starting point: {@link io.quorate.s3.inspect.PrefixInspector}.
  */

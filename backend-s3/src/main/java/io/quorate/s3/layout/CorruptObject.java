@@ -2,16 +2,16 @@
 
 package io.quorate.s3.layout;
 
-/** What was read under a key is not what belongs there. */
+/** Thrown when an object is corrupt or does not belong under its key. */
 public final class CorruptObject extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The object at {@code key} is wrong because of {@code reason}. */
+  /** Creates an exception for the object at {@code key}. */
   public CorruptObject(String key, String reason) {
     super("object " + key + " cannot be used: " + reason);
   }
 
-  /** Like {@link #CorruptObject(String, String)}, with what found it. */
+  /** Creates an exception for the object at {@code key}, with a cause. */
   public CorruptObject(String key, String reason, Throwable cause) {
     super("object " + key + " cannot be used: " + reason, cause);
   }

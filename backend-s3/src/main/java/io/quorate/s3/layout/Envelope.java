@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands in front of every object: what it is, whose, and where it belongs.
+ * The header of every object, which records its kind, writer and position.
  *
  * <pre>
  * offset  bytes
@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  *     72         body
  * </pre>
  *
- * @param group drawn when the group's root was created
- * @param writer incarnation of the replica that wrote the object
+ * @param group the random ID generated when the group was created
+ * @param writer the incarnation of the replica that wrote the object
  */
 public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, UUID writer) {
-  /** Bytes before the body. */
+  /** The size of the envelope in bytes. */
   public static final int BYTES = 72;
 
   private static final int MAGIC = 'Q' | 's' << 8 | '3' << 16 | 'o' << 24;
@@ -48,19 +48,19 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
   private static final int BODY_CRC_AT = 64;
   private static final int HEADER_CRC_AT = 68;
 
-  /** What an object is. The numbers are part of the format. */
+  /** The type of an object. The numbers are part of the format. */
   public enum Kind {
     /** The group's root. */
     ROOT(1),
     /** An entry of the log. */
     DATA(2),
-    /** Stands where the next entry of an ended epoch would be. */
+    /** A marker that occupies the slot after an epoch's last entry. */
     SEAL(3),
-    /** Describes a snapshot. */
+    /** A snapshot manifest. */
     MANIFEST(4),
-    /** Bytes of a snapshot. */
+    /** A part of a snapshot. */
     PART(5),
-    /** Says where a replica is; earlier releases never look at one. */
+    /** A replica's registration. Older releases never read these. */
     NODE(6);
 
     private final int number;
@@ -79,7 +79,7 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
     }
   }
 
-  /** The object: this envelope, then the body. */
+  /** Returns the encoded object: this envelope followed by the body. */
   public byte[] wrap(byte[] body) {
     Check.that(slot >= 0 && epoch >= 0, "slot %s, epoch %s", slot, epoch);
     ByteWriter out = new ByteWriter(BYTES + body.length);
@@ -90,9 +90,9 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
   }
 
   /**
-   * Reads the envelope of a whole object and checks both sums.
+   * Decodes the envelope of a complete object and verifies both checksums.
    *
-   * @throws CorruptObject if this is no object of ours, or a damaged one
+   * @throws CorruptObject if the object is corrupt or was not written by Quorate
    */
   public static Envelope of(String key, byte[] object) throws CorruptObject {
     if (object.length < BYTES) {
@@ -133,15 +133,15 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
     return new Envelope(kind, group, epoch, slot, in.getInt(), writer);
   }
 
-  /** What stands behind the envelope of an object. */
+  /** Returns a copy of the bytes after the envelope. */
   static byte[] body(byte[] object) {
     return Arrays.copyOfRange(object, BYTES, object.length);
   }
 
   /**
-   * Refuses an object that is sound, but belongs elsewhere.
+   * Verifies that the object belongs to the given group and position.
    *
-   * @throws CorruptObject naming what differs
+   * @throws CorruptObject if it does not; the message describes the mismatch
    */
   void expect(String key, UUID group, long epoch, long slot, int part) throws CorruptObject {
     if (!this.group.equals(group)) {

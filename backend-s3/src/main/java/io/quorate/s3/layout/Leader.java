@@ -6,9 +6,9 @@ import io.quorate.api.NodeId;
 import java.util.UUID;
 
 /**
- * Who owns an epoch.
+ * The owner of an epoch.
  *
- * @param incarnation drawn when its process took up the replica: after a restart the same node is
- *     another leader
+ * @param incarnation a random ID generated when the replica starts, so that a restarted node is a
+ *     different leader
  */
 public record Leader(NodeId node, UUID incarnation) {}

@@ -11,7 +11,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one group.
+ * The object keys of one group.
  *
  * <pre>
  * {base}/{hh}/{group}/root
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * {base}/{hh}/{group}/probe/{nonce}
  * </pre>
  *
- * <p>Numbers have 16 hexadecimal digits, those of parts five decimal ones. {@code hh} are two
- * digits made of the group's name, which spread the groups of a bucket over its partitions.
+ * <p>Part numbers have five decimal digits, and other numbers have 16 hexadecimal digits. {@code
+ * hh} is a two-digit hash of the group name, which spreads groups across the bucket's partitions.
  */
 public final class ObjectKeys {
   private static final int DIGITS = 16;
@@ -36,9 +36,9 @@ public final class ObjectKeys {
   private final String prefix;
 
   /**
-   * Keys of a group.
+   * Creates the keys of a group.
    *
-   * @param base what all keys begin with; empty for none
+   * @param base the prefix of all keys; may be empty
    */
   public ObjectKeys(String base, GroupId group) {
     String spread =
@@ -47,15 +47,15 @@ public final class ObjectKeys {
     this.prefix = (base.isEmpty() ? "" : base + "/") + spread + "/" + group.value() + "/";
   }
 
-  /** What a key of the group names. */
+  /** A parsed key. */
   public sealed interface Named {
     /** The root. */
     record RootKey() implements Named {}
 
-    /** The place of an entry or a seal. */
+    /** The key of an entry or seal. */
     record SlotKey(long epoch, long slot) implements Named {}
 
-    /** An object of a snapshot. */
+    /** The key of a snapshot manifest or part. */
     record SnapshotKey(long slot, long epoch, long nonce) implements Named {
       /** Returns true if this key names the manifest or a part of that snapshot. */
       public boolean belongsTo(@Nullable SnapshotPlace place) {
@@ -67,70 +67,69 @@ public final class ObjectKeys {
     }
   }
 
-  /** What all keys of the group begin with; ends with a slash. */
+  /** Returns the prefix of all the group's keys, which ends with a slash. */
   public String prefix() {
     return prefix;
   }
 
-  /** The one object that is ever replaced. */
+  /** Returns the key of the root, the only mutable object in the protocol's state. */
   public String root() {
     return prefix + "root";
   }
 
-  /** What the keys of all registrations begin with. */
+  /** Returns the key prefix of all registrations. */
   public String nodes() {
     return prefix + NODES;
   }
 
-  /** Where a replica says where it is. */
+  /** Returns the key of a replica's registration. */
   public String node(NodeId node) {
     return nodes() + node;
   }
 
-  /** Whose registration a listed key names; null if it is none. */
+  /** Returns the node that a registration key names, or null for any other key. */
   public @Nullable NodeId registered(String key) {
     try {
       return key.startsWith(nodes()) ? NodeId.of(key.substring(nodes().length())) : null;
     } catch (IllegalArgumentException e) {
-      return null; // not ours to judge
+      return null; // not a valid node ID
     }
   }
 
-  /** Where the entry or seal of a slot is. */
+  /** Returns the key of a slot's entry or seal. */
   public String slot(long epoch, long slot) {
     return logOf(epoch) + hex(slot);
   }
 
-  /** What the keys of all entries and seals begin with. */
+  /** Returns the key prefix of all entries and seals. */
   public String log() {
     return prefix + LOG;
   }
 
-  /** What the keys of the entries and seals of an epoch begin with. */
+  /** Returns the key prefix of an epoch's entries and seals. */
   public String logOf(long epoch) {
     return log() + hex(epoch) + "/";
   }
 
-  /** What the keys of all snapshots begin with. */
+  /** Returns the key prefix of all snapshots. */
   public String snapshots() {
     return prefix + SNAPSHOTS;
   }
 
-  /** Where the description of a snapshot is. */
+  /** Returns the key of a snapshot's manifest. */
   public String manifest(SnapshotPlace place) {
     return snapshots() + place.folder() + MANIFEST;
   }
 
-  /** Where some bytes of a snapshot are; parts count from 0. */
+  /** Returns the key of a snapshot part. Parts are numbered from 0. */
   public String part(SnapshotPlace place, int part) {
     return part(place, part, '0');
   }
 
   /**
-   * The same for a snapshot of an earlier release, which wrote the number in digits of the
-   * machine's language.
+   * Returns the key of a part written by an older release, which used the default locale's digits.
    *
-   * @param zero the digit 0 there, see {@link #zeroIn}
+   * @param zero that locale's zero digit; see {@link #zeroIn}
    */
   public String part(SnapshotPlace place, int part, char zero) {
     StringBuilder key = new StringBuilder(parts(place));
@@ -140,23 +139,23 @@ public final class ObjectKeys {
     return key.toString();
   }
 
-  /** What the keys of all parts of a snapshot begin with. */
+  /** Returns the key prefix of a snapshot's parts. */
   public String parts(SnapshotPlace place) {
     return snapshots() + place.folder() + PART;
   }
 
-  /** The digit 0 of the language in which the key of a part was written. */
+  /** Returns the zero digit of the locale in which a part's key was written. */
   public static char zeroIn(String partKey) {
     char last = partKey.charAt(partKey.length() - 1);
     return Character.isDigit(last) ? (char) (last - Character.digit(last, 10)) : '0';
   }
 
-  /** What the keys of trials begin with, which are never data. */
+  /** Returns the prefix of the probe's scratch keys, which never hold data. */
   public String probes() {
     return prefix + "probe/";
   }
 
-  /** Tells what a listed key names; null if it is none of this group's keys. */
+  /** Parses a root, slot or snapshot key of this group. Returns null for any other key. */
   public @Nullable Named parse(String key) {
     if (key.equals(root())) {
       return new Named.RootKey();
@@ -197,7 +196,7 @@ public final class ObjectKeys {
     return new Named.SnapshotKey(slot, epoch, Long.parseUnsignedLong(nonce, 16));
   }
 
-  /** The number that 16 digits mean; −1 if they are no digits, or mean more than we count to. */
+  /** Parses 16 hexadecimal digits. Returns −1 if they are invalid or overflow a signed long. */
   private static long number(String digits) {
     return isHex(digits) ? Math.max(-1, Long.parseUnsignedLong(digits, 16)) : -1;
   }

@@ -7,17 +7,17 @@ import io.quorate.core.log.ByteWriter;
 import java.util.UUID;
 
 /**
- * Says where a replica of the group is: a small object for each, beside the root. Nothing about
- * safety depends on it, only who talks to whom.
+ * A small object that publishes a replica's address. Registrations determine which replicas
+ * communicate and do not affect safety.
  *
- * @param address host and port; empty: as the configuration of each replica says
- * @param incarnation whom the object was written by
- * @param own whether that is the replica itself; if not, it is of a release that does not register,
- *     and the leader that hears it did
+ * @param address the host and port, or empty to use each replica's configured address for the node
+ * @param incarnation the incarnation that wrote the object
+ * @param own true if the replica wrote it; false if the leader wrote it on behalf of a replica
+ *     whose release does not register
  */
 public record Registration(NodeId node, String address, UUID incarnation, boolean own) {
 
-  /** The object as bytes. */
+  /** Encodes this registration as an object. */
   public byte[] bytes(UUID group) {
     ByteWriter fields = new ByteWriter();
     fields.putText(node.value()).putText(address).putInt(own ? 1 : 0);
@@ -25,9 +25,9 @@ public record Registration(NodeId node, String address, UUID incarnation, boolea
   }
 
   /**
-   * Reads a registration. Behind its fields may be others, of later releases.
+   * Decodes a registration, ignoring any trailing fields added by later releases.
    *
-   * @throws CorruptObject if it is damaged, of another group, or of another replica
+   * @throws CorruptObject if it is corrupt or belongs to another group or replica
    */
   public static Registration decode(String key, UUID group, NodeId node, byte[] object)
       throws CorruptObject {

@@ -11,27 +11,28 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one object of a group that is ever replaced, always as a whole and on the condition that it
- * is the one that was read: who leads, which slots belong to which epoch, where the newest snapshot
- * is, and below which slot nothing may be expected any more.
+ * The group's metadata: its leader, the slots of each epoch, the latest snapshots and the
+ * truncation watermark. The root is the only mutable object in the protocol's state, and is always
+ * replaced as a whole by compare-and-set.
  *
- * @param name of the group, as configured
- * @param group drawn when the group was created: two groups of one name are told apart by it
- * @param nonce drawn anew for each logical replacement, kept for its repetitions: no two roots have
- *     the same bytes, and who finds the own nonce knows that the own replacement took place
- * @param version one more with each replacement
- * @param epoch of the last segment
- * @param leader who owns that epoch
- * @param segments ascending and without gaps; those that reach to {@code truncateSlot} or above;
+ * @param name the configured group name
+ * @param group a random ID generated at creation, which distinguishes groups with the same name
+ * @param nonce a random value that is new for each logical replacement and reused by its retries.
+ *     No two roots have the same bytes, and a writer that reads its own nonce knows that it
+ *     succeeded
+ * @param version a counter incremented by each replacement
+ * @param epoch the epoch of the last segment
+ * @param leader the owner of that epoch
+ * @param segments the segments that reach {@code truncateSlot} or beyond, ascending and contiguous;
  *     the last one is open
- * @param snapshot the newest complete one; null before the first
- * @param previousSnapshot the one before, kept for readers that are slow; null if there is none
- * @param truncateSlot what is under the keys of lower slots is absent or junk
- * @param history how the last {@link #HISTORY_MAX} epochs ended, ascending
- * @param leaseMillis how long the leader may rely on one proof; 0: there are no leases. Whoever
- *     takes over waits for as long
- * @param timeFloorNanos earliest consensus time of the next leader's first entry
- * @param state whether the group still lives
+ * @param snapshot the latest complete snapshot, or null if there is none
+ * @param previousSnapshot the preceding snapshot, kept for slow readers, or null if there is none
+ * @param truncateSlot the watermark; objects in lower slots are absent or must be ignored
+ * @param history the ends of the last {@link #HISTORY_MAX} epochs, in ascending order
+ * @param leaseMillis how long the leader may rely on one confirmation of its leadership, and so how
+ *     long its successor must wait; 0 if leases are disabled
+ * @param timeFloorNanos the earliest consensus time of the next leader's first entry
+ * @param state whether the group is active or destroyed
  */
 public record Root(
     GroupId name,
@@ -49,14 +50,14 @@ public record Root(
     long timeFloorNanos,
     State state) {
 
-  /** How many ended epochs a root remembers. */
+  /** The maximum number of ended epochs in the history. */
   public static final int HISTORY_MAX = 64;
 
-  /** The numbers are part of the format. */
+  /** The lifecycle state of a group. The numbers are part of the format. */
   public enum State {
-    /** The group lives. */
+    /** The group is in use. */
     ACTIVE(1),
-    /** The group was destroyed; its root stays, so that nobody founds it anew by mistake. */
+    /** The group was destroyed. Its root remains to prevent accidental re-creation. */
     TOMBSTONE(2);
 
     private final int number;
@@ -79,7 +80,7 @@ public record Root(
     }
   }
 
-  /** Refuses what no protocol step makes. */
+  /** Rejects values that the protocol cannot produce. */
   public Root {
     segments = List.copyOf(segments);
     history = List.copyOf(history);
@@ -124,7 +125,7 @@ public record Root(
     return null;
   }
 
-  /** The root of a new group: epoch 1, owned by its founder, from slot 1. */
+  /** Returns the root of a new group, in which {@code founder} owns epoch 1 from slot 1. */
   public static Root first(
       GroupId name, UUID group, UUID nonce, Leader founder, long leaseMillis, long timeNanos) {
     return new Root(
@@ -145,8 +146,8 @@ public record Root(
   }
 
   /**
-   * The root of a new group that begins behind a snapshot, which is in its place already. Nobody
-   * leads it: {@code first} takes over when it starts, and another one if it does not.
+   * Returns the root of a new group that starts after an already uploaded snapshot. The group has
+   * no active leader: {@code first} takes over when it starts, or another replica if it does not.
    */
   public static Root behind(
       GroupId name,
@@ -174,12 +175,12 @@ public record Root(
         State.ACTIVE);
   }
 
-  /** The segment of the current epoch. */
+  /** Returns the segment of the current epoch. */
   public Segment open() {
     return segments.get(segments.size() - 1);
   }
 
-  /** The segment that this slot belongs to; null below the watermark's segment. */
+  /** Returns the segment that contains the slot, or null if it precedes all retained segments. */
   public @Nullable Segment segmentOf(long slot) {
     for (Segment segment : segments) {
       if (segment.holds(slot)) {
@@ -189,7 +190,7 @@ public record Root(
     return null;
   }
 
-  /** How this epoch ended; null if it has not, or so long ago that this root has forgotten it. */
+  /** Returns the end of an epoch, or null if it has not ended or is no longer in the history. */
   public @Nullable Sealed endOf(long ended) {
     for (Sealed sealed : history) {
       if (sealed.epoch() == ended) {
@@ -200,12 +201,12 @@ public record Root(
   }
 
   /**
-   * The root after a take-over: the open segment ends at {@code end}, and the next epoch begins
-   * there. A segment without a slot leaves the chain; how its epoch ended stays known.
+   * Returns the root after a takeover. The open segment ends at {@code end}, where the next epoch
+   * begins. An empty segment is dropped, but its epoch's end is still recorded in the history.
    *
-   * @param end slot of the seal
+   * @param end the slot of the seal
    * @param hash H(end − 1)
-   * @param floorNanos earliest consensus time of the first entry of the new epoch
+   * @param floorNanos the earliest consensus time of the new epoch's first entry
    */
   public Root takenOver(
       UUID otherNonce,
@@ -245,9 +246,9 @@ public record Root(
   }
 
   /**
-   * The root after a snapshot was published. The watermark rises to behind the snapshot before, so
-   * that readers of that one still find the log that continues it, and by no more than leaves
-   * {@code retainSlots} behind the new one.
+   * Returns the root after publishing a snapshot. The watermark rises at most to the slot after the
+   * previous snapshot, so readers of that snapshot still find the entries that follow it. It also
+   * stays low enough to retain the last {@code retainSlots} slots covered by the new snapshot.
    */
   public Root published(UUID otherNonce, SnapshotPlace place, long retainSlots) {
     SnapshotPlace before = snapshot;
@@ -280,7 +281,7 @@ public record Root(
         state);
   }
 
-  /** The same with another nonce, version and lease. */
+  /** Returns the next version of this root, with the given nonce and lease. */
   public Root withLease(UUID otherNonce, long otherLeaseMillis) {
     return new Root(
         name,
@@ -299,21 +300,21 @@ public record Root(
         state);
   }
 
-  /** The object as bytes, always the same for the same content. */
+  /** Encodes this root deterministically. */
   public byte[] bytes() {
     return RootFormat.encode(this);
   }
 
   /**
-   * Reads a root, and checks everything that it says of itself.
+   * Decodes and validates a root.
    *
-   * @throws CorruptObject if it is damaged, of another format, or of a group of another name
+   * @throws CorruptObject if it is corrupt, has an unknown format or names another group
    */
   public static Root decode(String key, GroupId name, byte[] object) throws CorruptObject {
     return RootFormat.decode(key, name, object);
   }
 
-  /** Whether the other root is this very one: the result of the same replacement. */
+  /** Returns true if both roots result from the same replacement. */
   public boolean sameAs(Root other) {
     return version == other.version && nonce.equals(other.nonce) && group.equals(other.group);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The root as bytes. A change of the fields needs another number of the envelope's format. */
+/** The binary encoding of the root. Changing its fields requires a new envelope format version. */
 final class RootFormat {
   private static final int SEGMENT_BYTES = 3 * Long.BYTES + ChainHash.BYTES;
   private static final int SEALED_BYTES = 2 * Long.BYTES + ChainHash.BYTES;

@@ -7,15 +7,15 @@ import io.quorate.core.log.ChainHash;
 /**
  * The slots of one epoch.
  *
- * @param start its first slot
- * @param end the slot of its seal, one above its last; {@link #OPEN} while the epoch lasts
+ * @param start the first slot
+ * @param end the slot of the seal, one past the last entry, or {@link #OPEN} for the current epoch
  * @param parent H(start − 1)
  */
 public record Segment(long epoch, long start, long end, ChainHash parent) {
   /** The end of a segment that is not sealed. */
   public static final long OPEN = 0;
 
-  /** Refuses what no protocol step makes. */
+  /** Rejects values that the protocol cannot produce. */
   public Segment {
     if (epoch < 1 || start < 1 || (end != OPEN && end < start)) {
       throw new IllegalArgumentException(
@@ -23,17 +23,17 @@ public record Segment(long epoch, long start, long end, ChainHash parent) {
     }
   }
 
-  /** Whether the epoch may still grow. */
+  /** Returns true if this segment has no recorded end. */
   public boolean open() {
     return end == OPEN;
   }
 
-  /** Whether this slot is one of this segment. */
+  /** Returns true if this segment contains the slot. */
   public boolean holds(long slot) {
     return slot >= start && (open() || slot < end);
   }
 
-  /** The same, sealed at {@code end}. */
+  /** Returns a copy that is sealed at {@code end}. */
   public Segment sealedAt(long end) {
     return new Segment(epoch, start, end, parent);
   }

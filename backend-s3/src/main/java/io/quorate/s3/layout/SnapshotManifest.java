@@ -7,15 +7,15 @@ import io.quorate.core.log.SnapshotRef;
 import java.util.UUID;
 
 /**
- * Describes a snapshot whose parts were all written before it.
+ * The description of a snapshot, written after all of its parts.
  *
- * @param snapshot the whole reference, with the SHA-256 of the stream
- * @param partBytes length of each part but the last
+ * @param snapshot the complete reference, including the SHA-256 of the stream
+ * @param partBytes the length of each part except the last
  */
 public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   private static final int SHA256_BYTES = 32;
 
-  /** Refuses what no protocol step makes. */
+  /** Rejects values that the protocol cannot produce. */
   public SnapshotManifest {
     if (partBytes < 1 || snapshot.sha256().length != SHA256_BYTES) {
       throw new IllegalArgumentException(
@@ -23,17 +23,17 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     }
   }
 
-  /** How many parts there are. */
+  /** Returns the number of parts. */
   public int parts() {
     return Math.toIntExact((snapshot.sizeBytes() + partBytes - 1) / partBytes);
   }
 
-  /** Where a part begins within the stream. */
+  /** Returns the offset of a part within the stream. */
   public long offset(int part) {
     return (long) part * partBytes;
   }
 
-  /** The place of this snapshot under a nonce. */
+  /** Returns the location of this snapshot for an upload with the given nonce. */
   public SnapshotPlace place(long nonce) {
     return new SnapshotPlace(
         snapshot.slot(),
@@ -44,7 +44,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
         snapshot.sizeBytes());
   }
 
-  /** The object as bytes. */
+  /** Encodes this manifest as an object. */
   public byte[] bytes(UUID group, UUID writer) {
     ByteWriter fields = new ByteWriter();
     fields.putText(snapshot.id()).putHash(snapshot.hash()).putLong(snapshot.lastIndex());
@@ -55,9 +55,9 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   }
 
   /**
-   * Reads the description of the snapshot at {@code place}.
+   * Decodes the manifest of the snapshot at {@code place}.
    *
-   * @throws CorruptObject if it is damaged, of another group, or of another snapshot
+   * @throws CorruptObject if it is corrupt or belongs to another group or snapshot
    */
   public static SnapshotManifest decode(String key, UUID group, SnapshotPlace place, byte[] object)
       throws CorruptObject {

@@ -4,11 +4,11 @@ package io.quorate.s3.layout;
 
 import java.util.UUID;
 
-/** Some bytes of a snapshot as an object. */
+/** Encodes and decodes the objects that hold a snapshot's content. */
 public final class SnapshotPart {
   private SnapshotPart() {}
 
-  /** The object as bytes; parts count from 0. */
+  /** Encodes a part as an object. Parts are numbered from 0. */
   public static byte[] bytes(
       UUID group, UUID writer, SnapshotPlace place, int part, byte[] content) {
     return new Envelope(Envelope.Kind.PART, group, place.epoch(), place.slot(), part, writer)
@@ -16,9 +16,9 @@ public final class SnapshotPart {
   }
 
   /**
-   * The bytes of the snapshot that the object holds.
+   * Returns the snapshot bytes in an object.
    *
-   * @throws CorruptObject if it is damaged, of another group, snapshot or part
+   * @throws CorruptObject if it is corrupt or belongs to another group, snapshot or part
    */
   public static byte[] decode(String key, UUID group, SnapshotPlace place, int part, byte[] object)
       throws CorruptObject {

@@ -6,18 +6,18 @@ import io.quorate.core.log.ChainHash;
 import java.util.HexFormat;
 
 /**
- * Where a snapshot is, and what it covers.
+ * The location of a snapshot and the log prefix that it covers.
  *
- * @param slot last slot that it includes
- * @param epoch epoch of the entry at {@code slot}
- * @param nonce drawn for each upload, so that no place is used twice
+ * @param slot the last included slot
+ * @param epoch the epoch of the entry at {@code slot}
+ * @param nonce a random value for each upload, so that no location is reused
  * @param hash H(slot)
- * @param lastIndex index of the last command included
- * @param sizeBytes length of the snapshot as one stream
+ * @param lastIndex the index of the last included command
+ * @param sizeBytes the total size of the snapshot
  */
 public record SnapshotPlace(
     long slot, long epoch, long nonce, ChainHash hash, long lastIndex, long sizeBytes) {
-  /** Refuses what no protocol step makes. */
+  /** Rejects values that the protocol cannot produce. */
   public SnapshotPlace {
     if (slot < 1 || epoch < 1 || lastIndex < 0 || sizeBytes < 0) {
       throw new IllegalArgumentException(
@@ -25,7 +25,7 @@ public record SnapshotPlace(
     }
   }
 
-  /** Name of its folder: slot, epoch and nonce in hexadecimal digits. */
+  /** Returns the snapshot's directory name: its slot, epoch and nonce in hexadecimal. */
   public String folder() {
     HexFormat hex = HexFormat.of();
     return hex.toHexDigits(slot) + "-" + hex.toHexDigits(epoch) + "-" + hex.toHexDigits(nonce);

@@ -8,26 +8,26 @@ import io.quorate.core.log.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What may stand under the key of a slot. */
+/** The content of a slot: an entry or a seal. */
 public sealed interface StoredObject {
 
-  /** The epoch of its key. */
+  /** Returns the epoch in this object's key. */
   long epoch();
 
-  /** The slot of its key. */
+  /** Returns the slot in this object's key. */
   long slot();
 
   /**
-   * The object as bytes, always the same for the same content.
+   * Encodes this object deterministically.
    *
-   * @param group drawn when the group's root was created
+   * @param group the random ID generated when the group was created
    */
   byte[] bytes(UUID group);
 
   /**
-   * An entry of the log, if the root agrees.
+   * An entry. The root determines whether it is part of the log.
    *
-   * @param writer incarnation of the leader that wrote it
+   * @param writer the incarnation of the leader that wrote it
    */
   record Data(Entry entry, UUID writer) implements StoredObject {
     @Override
@@ -48,12 +48,13 @@ public sealed interface StoredObject {
   }
 
   /**
-   * Keeps the leader of an epoch from writing here, and so from acknowledging this slot or any
-   * above it. No verdict by itself on what is in the log: that is the root's.
+   * A fence that prevents the epoch's leader from writing this slot, and therefore from
+   * acknowledging it or any later slot. A seal alone does not determine what is in the log; the
+   * root does.
    *
-   * @param sealer incarnation of the replica that wrote it
-   * @param rootVersion the root that its writer had seen
-   * @param timeNanos when, by the writer's clock; for people
+   * @param sealer the incarnation of the replica that wrote it
+   * @param rootVersion the version of the root known to the writer
+   * @param timeNanos the writer's wall-clock time, for diagnostics only
    */
   record Seal(long epoch, long slot, UUID sealer, long rootVersion, Reason reason, long timeNanos)
       implements StoredObject {
@@ -67,9 +68,9 @@ public sealed interface StoredObject {
 
   /** Why a seal was written. The numbers are part of the format. */
   enum Reason {
-    /** The leader was not heard any more. */
+    /** A replica is taking over from a leader that is presumed to have failed. */
     TAKEOVER(1),
-    /** The leader gave its epoch up itself. */
+    /** The leader ended its own epoch. */
     HANDOVER(2);
 
     private final int number;
@@ -93,10 +94,10 @@ public sealed interface StoredObject {
   }
 
   /**
-   * Reads the object found under the key of a slot, and checks everything that it says of itself.
+   * Decodes and validates the object stored in a slot.
    *
-   * @param object the whole object; not written to afterwards
-   * @throws CorruptObject if it is damaged, of another group, or belongs under another key
+   * @param object the complete object, which must not be modified afterwards
+   * @throws CorruptObject if it is corrupt or belongs to another group or key
    */
   static StoredObject decode(String key, UUID group, long epoch, long slot, byte[] object)
       throws CorruptObject {

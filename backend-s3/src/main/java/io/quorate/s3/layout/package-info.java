@@ -1,12 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What a group keeps in its bucket: keys, and the bytes below them. Every object has an
- * {@link io.quorate.s3.layout.Envelope} that says what it is and where it belongs, so that a
- * misplaced, foreign or damaged object is told from data.
+ * Internal: The keys and binary formats of a group's objects. Every object has an {@link
+ * io.quorate.s3.layout.Envelope} with its kind and position, so that misplaced, foreign and corrupt
+ * objects are detected. This package performs no I/O.
  *
  * <p>Starting points: {@link io.quorate.s3.layout.ObjectKeys}, {@link io.quorate.s3.layout.Root},
- * {@link io.quorate.s3.layout.StoredObject}. Pure: no IO.
+ * {@link io.quorate.s3.layout.StoredObject}.
  */
 @NullMarked
 package io.quorate.s3.layout;

@@ -7,19 +7,19 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ProtocolMessage;
 
 /**
- * Everything one S3 replica may say to another. Each message may be lost, repeated, delayed and
- * overtaken; the log is in the bucket, so that none of them is needed for it to be right.
+ * A message between S3 replicas. Messages may be lost, duplicated, delayed or reordered. The log is
+ * in the bucket, so its correctness does not depend on their delivery.
  */
 public sealed interface S3Message extends ProtocolMessage {
 
-  /** The latest epoch that the sender knew of; of {@link Push} and what leaders say, its own. */
+  /** Returns the latest epoch known to the sender. A leader sends the epoch that it owns. */
   long epoch();
 
   /**
-   * The next entry, committed: the leader saw it and everything before it durable in the bucket.
-   * Sent only within the {@link PushCredit} of the receiver.
+   * Delivers the next committed entry. The leader has confirmed that it and all earlier entries are
+   * durable in the bucket. Sent only within the receiver's {@link PushCredit}.
    *
-   * @param rootVersion of the root that the leader knows
+   * @param rootVersion the version of the latest root known to the leader
    */
   record Push(long epoch, long rootVersion, Entry entry) implements S3Message {
     @Override
@@ -29,12 +29,12 @@ public sealed interface S3Message extends ProtocolMessage {
   }
 
   /**
-   * The leader is alive and can reach the bucket; sent every heartbeat interval from the moment its
-   * claim is known to have succeeded.
+   * Signals that the leader is alive and can reach the bucket. Sent every heartbeat interval once
+   * the leader knows that its claim has succeeded.
    *
-   * @param rootVersion of the root that the leader knows
-   * @param committed last slot that it knows to be committed: may be read from the bucket
-   * @param members stands for all registrations that it knows; 0: it does not tell
+   * @param rootVersion the version of the latest root known to the leader
+   * @param committed the leader's last committed slot, which can be read from the bucket
+   * @param members a fingerprint of the registrations known to the leader, or 0 if not provided
    */
   record Heartbeat(long epoch, long rootVersion, long committed, long members)
       implements S3Message {
@@ -45,12 +45,12 @@ public sealed interface S3Message extends ProtocolMessage {
   }
 
   /**
-   * Answer to {@link Heartbeat} and now and then to {@link Push}: how far the sender is, and how
-   * much it takes. An epoch above the leader's own tells the leader to look at the root.
+   * Reports a follower's position and flow control credit, in reply to each {@link Heartbeat} and
+   * occasionally to a {@link Push}. A later epoch than the leader's makes the leader read the root.
    *
-   * @param slot last slot that the sender has
-   * @param bytes of entries behind it that may be on their way to the sender
-   * @param registers whether the sender sees to its registration itself; earlier releases do not
+   * @param slot the sender's last slot
+   * @param bytes the total size of later entries that may be in flight to the sender
+   * @param registers whether the sender maintains its own registration; older releases do not
    */
   record PushCredit(long epoch, long slot, long bytes, boolean registers) implements S3Message {
     @Override
@@ -59,7 +59,7 @@ public sealed interface S3Message extends ProtocolMessage {
     }
   }
 
-  /** Which slot must a linearizable read include? Asked of the leader. */
+  /** Asks the leader for the slot that a linearizable read must wait for. */
   record ReadIndex(long epoch, long requestId) implements S3Message {
     @Override
     public String name() {
@@ -67,7 +67,7 @@ public sealed interface S3Message extends ProtocolMessage {
     }
   }
 
-  /** Answer to {@link ReadIndex}: the leader proved, after the question came, that it still led. */
+  /** Reply to {@link ReadIndex}. The leader confirmed its leadership after the request arrived. */
   record ReadIndexReply(long epoch, long requestId, long slot) implements S3Message {
     @Override
     public String name() {
@@ -76,8 +76,8 @@ public sealed interface S3Message extends ProtocolMessage {
   }
 
   /**
-   * The leader has sealed its own epoch. The successor claims the next one at once; all others wait
-   * for it as if the leader had just been heard.
+   * Announces that the leader has sealed its own epoch. The successor claims the next epoch
+   * immediately, and the other replicas restart their failure timeouts.
    *
    * @param end the slot of the seal
    */
@@ -88,7 +88,7 @@ public sealed interface S3Message extends ProtocolMessage {
     }
   }
 
-  /** I do not hear the leader of {@code epoch} any more. Do you? */
+  /** Asks whether the leader of {@code epoch} is alive. The leader replies with a heartbeat. */
   record Ping(long epoch) implements S3Message {
     @Override
     public String name() {
@@ -97,9 +97,9 @@ public sealed interface S3Message extends ProtocolMessage {
   }
 
   /**
-   * Answer to {@link Ping}.
+   * A follower's reply to {@link Ping}.
    *
-   * @param heard whether the sender leads this epoch, or heard its leader itself within the failure
+   * @param heard whether the sender heard directly from this epoch's leader within the failure
    *     timeout
    */
   record Pong(long epoch, boolean heard) implements S3Message {

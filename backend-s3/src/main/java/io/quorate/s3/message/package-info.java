@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What S3 replicas say to each other. Nothing that is said is needed for safety: messages
- * save reads of the bucket, and time.
+ * Internal: Messages between S3 replicas. They reduce latency and bucket reads, but are not needed
+ * for safety.
  *
  * <p>Starting point: {@link io.quorate.s3.message.S3Message}.
  */

@@ -25,9 +25,9 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** What one request after the other shows. Each returns what was seen. */
+/** Probe checks that do not race on a key. Each returns a summary of what it observed. */
 final class AskedChecks {
-  /** A stale read shows in one of several tries only. */
+  /** Number of keys to try, because stale reads may be intermittent. */
   private static final int TURNS = 8;
 
   private final ProbeCalls calls;
@@ -36,9 +36,9 @@ final class AskedChecks {
     this.calls = calls;
   }
 
-  /** All keys take each step together: some stores want time between two writes of one. */
+  /** Runs each step on all keys together, because some stores limit the write rate per key. */
   String readAfterWrite() throws Broken, NoAnswer {
-    // Asked before they are there: a store may remember that they were not.
+    // Read the keys before they exist, to detect negative caching.
     for (int turn = 0; turn < TURNS; turn++) {
       require(calls.clear(new Get(readKey(turn), null)) instanceof Absent, "a new key was found");
     }
@@ -67,7 +67,7 @@ final class AskedChecks {
     return IntStream.range(0, TURNS).mapToObj(request).toList();
   }
 
-  /** Gateways have limits and time-outs of their own for what is large. */
+  /** Checks a large object, because gateways have their own size limits and timeouts. */
   String largeObjects() throws Broken, NoAnswer {
     byte[] bytes = new byte[ProbeCalls.LARGE_BYTES];
     new Random(1).nextBytes(bytes);
@@ -137,7 +137,7 @@ final class AskedChecks {
     String key = calls.key("etag");
     Set<String> etags = new HashSet<>();
     for (int turn = 0; turn < TURNS; turn++) {
-      // One is written twice; the others have a key each, for stores that want time between.
+      // Overwrite only one key, because some stores limit the write rate per key.
       String name = turn < 2 ? key : key + turn;
       ObjectResult written = calls.settled(new Put(name, ProbeCalls.bytes("turn " + turn)));
       String etag = calls.read(name).etag();
@@ -168,7 +168,7 @@ final class AskedChecks {
   String list() throws Broken, NoAnswer {
     String key = calls.key("list/one");
     calls.settled(new Put(key, ProbeCalls.bytes("one")));
-    // The prefix ends in a slash: directory buckets list no other.
+    // Directory buckets can list only prefixes that end in a slash.
     ObjectResult result = calls.clear(new ObjectRequest.List(calls.key("list/"), null));
     boolean found =
         result instanceof Listed listed

@@ -16,15 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Requests of a probe under its own prefix, and which keys they may have left there. */
+/** Sends a probe's requests under its own prefix and tracks the keys that need cleanup. */
 final class ProbeCalls {
-  /** As a part of a snapshot has it; gateways treat large bodies in their own ways. */
+  /** The default size of a snapshot part. Gateways may treat large bodies differently. */
   static final int LARGE_BYTES = 8 << 20;
 
-  /** Clear answers are waited for this often; a store that gives none is not there. */
+  /** Attempts without a definite result after which the store is considered unavailable. */
   private static final int ATTEMPTS_MAX = 8;
 
-  /** Stores that take one write a second of a key are there (R2, GCS). */
+  /** Initial delay between throttled writes to a key. R2 and GCS allow one per second. */
   private static final long SPACING_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
   private static final long SPACING_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -42,7 +42,7 @@ final class ProbeCalls {
   private int turn;
   private boolean hasTried;
 
-  /** What was seen first since the store answered clearly; null while it does. */
+  /** The first error since the last definite result, or null if there has been none. */
   private @Nullable String trouble;
 
   ProbeCalls(ObjectStore store, String prefix, ProbeOptions options) {
@@ -52,7 +52,7 @@ final class ProbeCalls {
     this.timeMaxNanos = options.timeMax().toNanos();
   }
 
-  /** The store gave no answer to build on. */
+  /** Thrown when the store gives no usable result. */
   static final class NoAnswer extends Exception {
     private final boolean isFinal;
     private final boolean isRefusal;
@@ -73,18 +73,18 @@ final class ProbeCalls {
       this.isFinal = isRefusal;
     }
 
-    /** Whether the store refuses what it was asked. */
+    /** Returns true if the store refused the request. */
     boolean isRefusal() {
       return isRefusal;
     }
 
-    /** Whether it is of no use to ask again. */
+    /** Returns true if retrying cannot help. */
     boolean isFinal() {
       return isFinal;
     }
   }
 
-  /** From now on the names stand for keys that were not used before. */
+  /** Maps all names to new, unused keys. */
   void useFreshKeys() {
     turn++;
   }
@@ -99,8 +99,8 @@ final class ProbeCalls {
   }
 
   /**
-   * Makes one attempt at each, all at once, unless the time of the probe is up. The first is always
-   * made, so that there is something to report.
+   * Sends all requests concurrently, once each, unless the probe has timed out. The probe's first
+   * call always sends, so that there is something to report.
    */
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws NoAnswer {
     if (hasTried && System.nanoTime() - startNanos >= timeMaxNanos) {
@@ -136,14 +136,14 @@ final class ProbeCalls {
     return results;
   }
 
-  /** What is large has the time that is left. */
+  /** Returns the request's timeout. A large write may use all of the probe's remaining time. */
   private long timeoutNanos(ObjectRequest request) {
     boolean large = request instanceof ObjectRequest.Put put && put.bytes().length >= LARGE_BYTES;
     long leftNanos = timeMaxNanos - (System.nanoTime() - startNanos);
     return large ? Math.max(timeoutNanos, leftNanos) : timeoutNanos;
   }
 
-  /** Waits until the keys may be written again, as far as that is known. */
+  /** Waits until the estimated per-key rate limit allows the keys to be written again. */
   private void awaitTurn(List<ObjectRequest> requests) {
     if (spacingNanos == 0) {
       return;
@@ -157,8 +157,8 @@ final class ProbeCalls {
   }
 
   /**
-   * A store that throttles the second write of a key is given more time between the two. Writers
-   * that race for one key tell nothing of it.
+   * Increases the delay between writes to a key if the store throttled a repeated write. Races on
+   * one key are ignored, because they reveal nothing about that limit.
    */
   private void learnTurns(List<ObjectRequest> requests, List<ObjectResult> results) {
     boolean race = requests.stream().map(ObjectRequest::key).distinct().count() < requests.size();
@@ -181,14 +181,14 @@ final class ProbeCalls {
   }
 
   /**
-   * Makes one attempt at a write. If its end is unclear it may be executed at any later time, and
-   * nothing can be told from that key any more.
+   * Attempts a write once and requires a definite result. A write with an unknown outcome may
+   * execute at any later time, which makes its key unusable for the check.
    */
   ObjectResult settled(ObjectRequest write) throws NoAnswer {
     return settled(List.of(write)).get(0);
   }
 
-  /** Tries until the store answers clearly; for requests that do no harm when repeated. */
+  /** Retries an idempotent request, a limited number of times, until it has a definite result. */
   ObjectResult clear(ObjectRequest request) throws NoAnswer {
     ObjectResult result = attempt(request);
     for (int attempt = 1; attempt < ATTEMPTS_MAX && result.isTransient(); attempt++) {
@@ -198,7 +198,7 @@ final class ProbeCalls {
     return result;
   }
 
-  /** Makes one attempt at each of some writes, all at once; each must have a clear end. */
+  /** Sends the writes concurrently, once each, and requires a definite result for all. */
   List<ObjectResult> settled(List<ObjectRequest> writes) throws NoAnswer {
     List<ObjectResult> results = attempts(writes);
     for (ObjectResult result : results) {
@@ -213,7 +213,7 @@ final class ProbeCalls {
     }
   }
 
-  /** The object, which was written before. */
+  /** Reads an object that must exist. */
   ObjectResult.Found read(String key) throws NoAnswer, Broken {
     ObjectResult result = clear(new ObjectRequest.Get(key, null));
     if (result instanceof ObjectResult.Found found) {
@@ -222,14 +222,14 @@ final class ProbeCalls {
     throw new Broken("an object that was written read as " + describe(result));
   }
 
-  /** The store did what it must not do. */
+  /** Thrown when the store violates a requirement. */
   static final class Broken extends Exception {
     Broken(String message) {
       super(message);
     }
   }
 
-  /** An answer, for people. */
+  /** Describes a result for use in messages. */
   static String describe(ObjectResult result) {
     return switch (result) {
       case ObjectResult.Unclear unclear -> unclear.what();
@@ -250,7 +250,7 @@ final class ProbeCalls {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Deletes what was written; which keys remain. */
+  /** Deletes the probe's objects and returns the keys that could not be deleted. */
   List<String> tidy() {
     List<String> left = List.copyOf(written);
     for (int pass = 0; pass < DELETE_PASSES && !left.isEmpty(); pass++) {

@@ -5,28 +5,28 @@ package io.quorate.s3.probe;
 import java.time.Duration;
 
 /**
- * How hard to try.
+ * Concurrency and time limits of a probe.
  *
- * @param writers that race for one key
- * @param rounds of each race at most
- * @param raceTime for the rounds of one race; the first rounds are run in any case
- * @param attemptTimeout of one request
- * @param timeMax of the whole probe, about; what was not shown by then stays unknown
+ * @param writers the number of writers that race for one key
+ * @param rounds the maximum number of rounds in each race
+ * @param raceTime the time limit of each race; a minimum number of rounds always runs
+ * @param attemptTimeout the timeout of one request
+ * @param timeMax the approximate time limit of the probe; unfinished checks are reported as unknown
  */
 public record ProbeOptions(
     int writers, int rounds, Duration raceTime, Duration attemptTimeout, Duration timeMax) {
 
-  /** At each start of a node: about two seconds. */
+  /** A probe of about two seconds, which a node runs before it creates a group. */
   public static final ProbeOptions QUICK =
       new ProbeOptions(
           16, 60, Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  /** By hand, before a store is relied upon. */
+  /** A longer probe, for an operator to run before relying on a store. */
   public static final ProbeOptions THOROUGH =
       new ProbeOptions(
           32, 200, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofMinutes(2));
 
-  /** The same with more time for each request and the whole, after so many probes in vain. */
+  /** Returns a copy with longer timeouts, given the number of inconclusive probes so far. */
   ProbeOptions morePatient(int times) {
     int factor = 1 << Math.min(times, 4);
     return new ProbeOptions(
@@ -37,7 +37,7 @@ public record ProbeOptions(
         timeMax.multipliedBy(factor));
   }
 
-  /** Checks the numbers. */
+  /** Requires at least two writers and one round. */
   public ProbeOptions {
     if (writers < 2 || rounds < 1) {
       throw new IllegalArgumentException("a race has at least two writers and one round");

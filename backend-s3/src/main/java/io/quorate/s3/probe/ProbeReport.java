@@ -8,52 +8,52 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a probe found, a line for each requirement.
+ * The result of a probe, with one line per requirement.
  *
- * @param leftBehind scratch keys that could not be deleted
+ * @param leftBehind the scratch keys that could not be deleted
  */
 public record ProbeReport(List<Line> lines, List<String> leftBehind) {
 
-  /** How a requirement fared. */
+  /** The outcome of checking a requirement. */
   public enum Verdict {
-    /** Nothing was found against it. */
+    /** No violation was observed. */
     KEPT,
-    /** The store was seen to break it. */
+    /** A violation was observed. */
     BROKEN,
-    /** The store did not answer clearly enough to tell. */
+    /** The check was inconclusive. */
     UNKNOWN
   }
 
   /**
-   * One requirement.
+   * The result for one requirement.
    *
-   * @param detail what was tried and seen, for people
-   * @param refused whether it could not be told because the store refuses what was asked of it
+   * @param detail a description of what was tested and observed
+   * @param refused whether the check was inconclusive because the store refused a request
    */
   public record Line(
       Requirement requirement, Verdict verdict, String detail, long millis, boolean refused) {}
 
-  /** Whether everything that is vital is kept. */
+  /** Returns true if all mandatory requirements passed. */
   public boolean fit() {
     return lines.stream()
         .noneMatch(line -> line.requirement().vital() && line.verdict() != Verdict.KEPT);
   }
 
-  /** Whether something vital was seen to be broken: to try again will not help. */
+  /** Returns true if a mandatory requirement was violated, so retrying cannot help. */
   public boolean unfit() {
     return lines.stream()
         .anyMatch(line -> line.requirement().vital() && line.verdict() == Verdict.BROKEN);
   }
 
-  /** Whether the store refuses something without which it cannot be used. */
+  /** Returns true if the store refused a request needed to check a mandatory requirement. */
   public boolean refused() {
     return vital(Verdict.UNKNOWN).anyMatch(Line::refused);
   }
 
   /**
-   * Why nothing may be written to the store; empty if it is fit.
+   * Returns the reason why the store must not be used, or empty if it passed.
    *
-   * @param place the store, for people
+   * @param place the store's name, for use in the message
    */
   public Optional<String> refusal(String place) {
     if (fit()) {

@@ -17,17 +17,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What requests at the same time show. A store accuses itself only by what it answered: a writer
- * without a clear answer may or may not have won.
+ * Probe checks that race concurrent requests. Only definite results count as violations, because a
+ * writer with an unknown outcome may or may not have won.
  */
 final class RaceChecks {
-  /** Bodies of two sizes: the larger ones are longer under way, and overlap more. */
+  /** The larger of two body sizes. Larger requests take longer and so overlap more. */
   private static final int LARGE_BYTES = 16_384;
 
-  /** Rounds that are run whatever the time. */
+  /** Number of rounds that run regardless of the race's time limit. */
   private static final int ROUNDS_MIN = 10;
 
-  /** Rounds take turns on so many objects: some stores want time between two writes of one. */
+  /** Number of objects used in rotation, because some stores limit the write rate per key. */
   private static final int OBJECTS = ROUNDS_MIN;
 
   private final ProbeCalls calls;
@@ -38,7 +38,7 @@ final class RaceChecks {
     this.options = options;
   }
 
-  /** Rounds of one race, and what was seen in them. */
+  /** The accumulated results of one race. */
   private final class Tally {
     private final long startNanos = System.nanoTime();
     private int rounds;
@@ -52,7 +52,7 @@ final class RaceChecks {
           && (rounds < ROUNDS_MIN || spentNanos < options.raceTime().toNanos());
     }
 
-    /** Judges a round by the answers to its writers and by what is there afterwards. */
+    /** Evaluates a round from the writers' results and the object's final content. */
     void judge(List<byte[]> bodies, List<ObjectResult> results, byte[] there) {
       rounds++;
       int winner = -1;
@@ -121,7 +121,7 @@ final class RaceChecks {
     return tally.verdict("replace one object");
   }
 
-  /** Reads while one writer replaces: of the old or the new content, whole, with its own ETag. */
+  /** Checks that a read during a write returns the complete old or new content and its ETag. */
   String wholeReads() throws Broken, NoAnswer {
     Tally tally = new Tally();
     List<String> keys = written("race-read-");
@@ -142,7 +142,7 @@ final class RaceChecks {
         requireWhole(result, before, new Found(write.bytes(), after.etag()));
       }
       if (results.get(options.writers() / 4).isTransient()) {
-        // It may yet be executed: later rounds are run elsewhere.
+        // The write may still be executed, so later rounds use a new key.
         String fresh = calls.key("race-read-again-" + tally.rounds);
         calls.settled(new Put(fresh, ProbeCalls.bytes("before")));
         keys.set(turn, fresh);
@@ -152,9 +152,9 @@ final class RaceChecks {
     return "%s rounds of %s readers beside a writer".formatted(tally.rounds, options.writers() / 2);
   }
 
-  /** Objects for the rounds to race on. */
+  /** Creates the objects for a race and returns their keys. */
   private List<String> written(String name) throws NoAnswer {
-    // No racer writes these bytes: equal ones have an equal ETag, and two could rightly win.
+    // No racer writes these bytes. Otherwise the ETag would not change and two could validly win.
     byte[] before = ProbeCalls.bytes("before");
     List<String> keys = new ArrayList<>();
     List<ObjectRequest> writes = new ArrayList<>();

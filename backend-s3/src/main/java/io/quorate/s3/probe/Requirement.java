@@ -2,27 +2,29 @@
 
 package io.quorate.s3.probe;
 
-/** What is asked of a store. */
+/** A property that the backend needs from an object store. */
 public enum Requirement {
-  /** A read sees every write and deletion that ended before it; the absence of a key is told. */
+  /** A read sees every write and delete that completed before it, and reports missing keys. */
   READ_AFTER_WRITE("a read sees every write that ended before it", true),
-  /** Gateways between us and the store let large bodies through, in time. */
+  /** Large bodies pass through any gateways intact and in time. */
   LARGE_OBJECTS("a large object arrives whole", true),
-  /** {@code If-None-Match: *} never writes over an object. */
+  /** {@code If-None-Match: *} never overwrites an object. */
   CREATE_ONLY("a create leaves what is there alone", true),
-  /** {@code If-Match} writes over the object with that ETag only. */
+  /** {@code If-Match} overwrites only an object with the given ETag. */
   COMPARE_AND_SET("a replacement needs the present ETag", true),
-  /** Other bytes have another ETag, and readers get the one that the writer got. */
+  /** Different contents have different ETags, and readers see the same ETag as the writer. */
   ETAGS("an ETag tells one content from another", true),
-  /** A read with {@code If-None-Match} is spared what it has. */
+  /** A read with {@code If-None-Match} returns no content if the object is unchanged. */
   CONDITIONAL_READ("a read is told that nothing changed", true),
-  /** Of many creates at the same time one wins. */
+  /** Only one of several concurrent creates succeeds. */
   ATOMIC_CREATE("of many creates at once one wins", true),
-  /** Of many replacements at the same time one wins. */
+  /** Only one of several concurrent replacements succeeds. */
   ATOMIC_REPLACE("of many replacements at once one wins", true),
-  /** Reads beside writes are whole and of one of the two. */
+  /** A read concurrent with a write returns the complete old or new object. */
   WHOLE_READS("a read beside a write is whole", true),
-  /** Lists find keys; only tidying up needs them. */
+  /**
+   * Listings include existing keys. Cleanup and member discovery need this, but safety does not.
+   */
   LIST("a list finds what is there", false);
 
   private final String sentence;
@@ -33,12 +35,12 @@ public enum Requirement {
     this.vital = vital;
   }
 
-  /** What it says, for people. */
+  /** Returns a description for use in reports. */
   public String sentence() {
     return sentence;
   }
 
-  /** Whether acknowledged commands may be lost without it. */
+  /** Returns true if this is mandatory: without it, acknowledged commands may be lost. */
   public boolean vital() {
     return vital;
   }

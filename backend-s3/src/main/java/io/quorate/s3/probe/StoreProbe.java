@@ -15,18 +15,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Probes a store on scratch keys, and deletes them again. Blocks until it is done: about as long as
- * the three races may take, and longer only where the store does not answer.
+ * Probes a store using scratch keys, which it deletes afterwards. It blocks for about the duration
+ * of the three races, or longer if the store does not respond.
  */
 public final class StoreProbe {
   private static final int NONCE_BYTES = 8;
 
-  /** How often a check begins anew where the store left a write unclear. */
+  /** Maximum number of runs of a check whose writes have unknown outcomes. */
   private static final int TRIES = 8;
 
   private StoreProbe() {}
 
-  /** One requirement, put to the store; what was seen. */
+  /** Tests one requirement and returns a summary of what it observed. */
   private interface Check {
     String run() throws Broken, NoAnswer;
   }
@@ -34,16 +34,16 @@ public final class StoreProbe {
   /**
    * Probes a store.
    *
-   * @param prefix of the scratch keys; a name that no other probe uses is added to it
+   * @param prefix the prefix of the scratch keys, to which a unique name is appended
    */
   public static ProbeReport run(ObjectStore store, String prefix, ProbeOptions options) {
     return run(store, prefix, options, requirement -> {});
   }
 
   /**
-   * Probes a store under somebody's eyes.
+   * Probes a store and reports progress.
    *
-   * @param begins told of each requirement before it is put to the store
+   * @param begins called before each requirement is checked
    */
   public static ProbeReport run(
       ObjectStore store, String prefix, ProbeOptions options, Consumer<Requirement> begins) {
@@ -72,7 +72,7 @@ public final class StoreProbe {
       Line line = line(requirement, check, calls);
       lines.add(line);
       if (requirement == Requirement.READ_AFTER_WRITE && line.verdict() == Verdict.UNKNOWN) {
-        // Nobody is there: the others would each wait as long to say the same.
+        // The store is unavailable. The other checks would only time out too.
         break;
       }
     }

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in which no group is founded before it was probed. A root that is there was written after
- * a probe: to read it is enough, however troubled the store is by now.
+ * A store wrapper that allows a group to be created only after a successful probe. An existing root
+ * is taken as proof of an earlier probe, so reading it is enough even if the store is now degraded.
  *
- * <p>Waits for nobody: a replica waits by itself for a store that does not answer, and says so.
- * Safe for several threads.
+ * <p>Submitting a request never blocks: the replica itself waits for an unresponsive store and
+ * reports that. Thread-safe.
  */
 public final class TriedStore implements ObjectStore {
   private static final int LOOKS_MAX = 4;
@@ -38,12 +38,12 @@ public final class TriedStore implements ObjectStore {
   private int probes;
 
   /**
-   * A store that nothing is known of.
+   * Wraps a store that has not been probed.
    *
-   * @param place the store, for people
+   * @param place the store's name, for use in messages
    * @param root the key of the group's root
-   * @param scratch prefix of the keys that a probe may use
-   * @param aside runs a probe, which blocks, while a replica waits
+   * @param scratch the key prefix that a probe may use
+   * @param aside the executor that runs the blocking probe while the replica waits
    */
   public TriedStore(
       ObjectStore store,
@@ -61,10 +61,10 @@ public final class TriedStore implements ObjectStore {
   }
 
   /**
-   * Looks for a group, and probes the store if there is none. Takes seconds at most where the store
-   * is slow or silent, and as long as a probe where it is to hold a new group.
+   * Looks for the group's root and probes the store if there is none. It blocks for at most a few
+   * seconds on a slow or unresponsive store, plus the duration of any probe.
    *
-   * @return why there is no use in waiting; empty: the store can be used, or nobody can tell yet
+   * @return the reason why the store is unusable, or empty if it is usable or that is not yet known
    */
   public Optional<String> look() {
     boolean refused = false;
@@ -81,7 +81,7 @@ public final class TriedStore implements ObjectStore {
         }
         case ObjectResult.Refused no -> {
           if (refused) {
-            return Optional.of(no.what()); // said twice
+            return Optional.of(no.what()); // refused twice
           }
           refused = true;
         }
@@ -116,7 +116,7 @@ public final class TriedStore implements ObjectStore {
       try {
         aside.execute(this::probeAside);
       } catch (RejectedExecutionException e) {
-        probing.set(false); // it was closed
+        probing.set(false); // the store was closed
       }
     }
     listener.onDone(

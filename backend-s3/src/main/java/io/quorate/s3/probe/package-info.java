@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Finds out whether an object store keeps the promises that the log rests on, before
- * anything is written to it: it asks for each, and lets writers race, since many a store answers
- * rightly as long as it is called once at a time.
+ * Internal: Checks that an object store provides the guarantees that the log depends on, before a
+ * group is created in it. The probe tests each guarantee and also races writers, because many
+ * stores are correct only for sequential requests.
  *
  * <p>Starting points: {@link io.quorate.s3.probe.StoreProbe}, {@link
  * io.quorate.s3.probe.Requirement}.

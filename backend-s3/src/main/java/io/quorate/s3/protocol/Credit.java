@@ -5,7 +5,7 @@ package io.quorate.s3.protocol;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.S3Log;
 
-/** How much a leader may push to this replica. */
+/** Flow control that limits how many bytes the leader may push to this replica. */
 final class Credit {
   private final long mostBytes;
   private long takenBytes;
@@ -14,13 +14,13 @@ final class Credit {
     this.mostBytes = mostBytes;
   }
 
-  /** Something was pushed; whether the leader should hear what there is room for by now. */
+  /** Records pushed bytes and returns true if it is time to send the leader new credit. */
   boolean take(int bytes) {
     takenBytes += bytes;
     return takenBytes > mostBytes / 4;
   }
 
-  /** What the leader is to be told now. */
+  /** Resets the count of pushed bytes and returns the credit message for the leader. */
   S3Message.PushCredit renew(long epoch, S3Log log, boolean registers) {
     takenBytes = 0;
     long bytes = Math.max(0, mostBytes - log.unappliedBytes());

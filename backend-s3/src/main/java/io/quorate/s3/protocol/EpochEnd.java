@@ -17,8 +17,8 @@ import io.quorate.s3.protocol.store.RootView;
 import io.quorate.s3.protocol.store.Store;
 
 /**
- * Where the epoch of a leader that was sealed or deposed has ended: which of the slots that it had
- * under way are in the log, and which never will be.
+ * Finds the end of the epoch of a sealed or deposed leader. The end determines which of its
+ * in-flight slots are in the log and which never will be.
  */
 final class EpochEnd {
   private static final long UNKNOWN = 0;
@@ -35,9 +35,9 @@ final class EpochEnd {
   private boolean stopped;
 
   /**
-   * Looks for nothing yet.
+   * Creates an instance that is idle until {@code seek} is called.
    *
-   * @param found called once it is known
+   * @param found called once the search is complete
    */
   EpochEnd(Store store, S3Log log, long epoch, Pipeline pipeline, Agenda.Action found) {
     this.view = store.view();
@@ -48,27 +48,27 @@ final class EpochEnd {
     this.found = found;
   }
 
-  /** Whether nothing is left to be found out. */
+  /** Returns true if the end was found, or can no longer be determined. */
   boolean isKnown() {
     return slot != UNKNOWN;
   }
 
-  /** First slot that this epoch did not write; 0 or less if that is not known. */
+  /** Returns the first slot after this epoch, or a value of 0 or less if it is unknown. */
   long slot() {
     return slot;
   }
 
-  /** Nobody wants to know any more. */
+  /** Cancels the search. */
   void stop() {
     stopped = true;
   }
 
-  /** This leader has sealed the slot itself, behind all that it wrote. */
+  /** Records that this leader has itself sealed the slot after its last entry. */
   void sealedAt(long own) {
     slot = own;
   }
 
-  /** Finds it out, if that is possible by now. */
+  /** Determines the end of the epoch if enough information is available. */
   void seek(Now now, Effects out) {
     if (isKnown() || stopped) {
       return;
@@ -87,7 +87,7 @@ final class EpochEnd {
     if (confirming || sealedAt == Long.MAX_VALUE || !pipeline.isDurableBelow(sealedAt)) {
       return;
     }
-    // It may have been created late, on a slot that the successor has truncated.
+    // The seal may have been created late, in a slot that the successor has already truncated.
     // Rule: Ask the root about seals and gaps.
     confirming = true;
     reader.ask(
@@ -104,7 +104,7 @@ final class EpochEnd {
         out);
   }
 
-  /** All slots below it are in the log, the others never will be. */
+  /** Commits all slots below {@code end} and fails the rest, which can never be committed. */
   private void end(long end, Now now, Effects out) {
     Check.that(
         end > log.committed().slot() && end <= log.head().slot() + 1,
@@ -127,7 +127,7 @@ final class EpochEnd {
     found.run(now, out);
   }
 
-  /** So many epochs have passed that the root does not tell any more. */
+  /** Gives up because the epoch is too old to appear in the root's history. */
   private void forget(Now now, Effects out) {
     slot = FORGOTTEN;
     pipeline.close();

@@ -15,7 +15,7 @@ import io.quorate.s3.protocol.reads.FreshReads;
 import io.quorate.s3.protocol.store.RootView;
 import io.quorate.s3.protocol.store.Site;
 
-/** What may be read without leading: the leader is asked how far the log is, or the bucket. */
+/** Serves reads on a follower, which gets the read slot from the leader or from the bucket. */
 final class FollowerReads {
   private final Site site;
   private final RootView view;
@@ -34,7 +34,7 @@ final class FollowerReads {
     this.fresh = new FreshReads(patience);
   }
 
-  /** Takes a read; returns whether it waits for the end of the log in the bucket. */
+  /** Handles a read and returns true if it must wait until the log has been read to its end. */
   boolean add(long readId, ReadConsistency consistency, long committedSlot, Now now, Effects out) {
     NodeId leader = state.leader();
     if (consistency instanceof ReadConsistency.Bounded bounded) {
@@ -45,8 +45,8 @@ final class FollowerReads {
       return fresh.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);
     }
     if (leader == null || site.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
-      // What was pulled may be ahead of what the leader knows to be stored: shown here, it would be
-      // missing in a later read there. Rule: Wait for what was sent before a read.
+      // Pulled entries may be ahead of what the leader knows to be stored. A read here could see an
+      // entry that a later read on the leader misses. Rule: Wait for what was sent before a read.
       out.rejectRead(readId, Refusal.notLeader(leader));
     } else {
       forwarded.add(readId, leader, state.epoch(), now, out);
@@ -58,7 +58,7 @@ final class FollowerReads {
     forwarded.onReply(from, reply, now, out);
   }
 
-  /** The log was read to its end. */
+  /** Called when the log has been read to its end. */
   void onEnd(long sentNanos, long committedSlot, Now now, Effects out) {
     fresh.onEnd(sentNanos, committedSlot, now, out);
   }
@@ -68,7 +68,7 @@ final class FollowerReads {
     fresh.tick(now, out);
   }
 
-  /** Whether any wait for the end of the log in the bucket. */
+  /** Returns true if any read is waiting for the log in the bucket to be read to its end. */
   boolean waitForEnd() {
     return fresh.any();
   }

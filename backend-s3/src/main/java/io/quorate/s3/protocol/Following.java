@@ -28,11 +28,11 @@ import io.quorate.s3.protocol.tail.SnapshotDownload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica does while it owns no epoch: reads the log, serves what may be served without
- * leading, and takes over when the leader is gone: the states from COLD to CASING.
+ * The behaviour of a replica that owns no epoch (phases COLD to CASING). It reads the log, serves
+ * follower reads and takes over when the leader fails.
  *
- * <p>Invariant: a {@link Claim} exists only while SEALING or CASING, and everything that it rests
- * on was read after its root.
+ * <p>Invariant: a {@link Claim} exists only in SEALING or CASING, and everything it depends on was
+ * read after its root.
  */
 final class Following implements Claim.Candidate {
   private final Store store;
@@ -74,7 +74,7 @@ final class Following implements Claim.Candidate {
     this.credit = new Credit(site.config().requests().getBytesInFlightMax());
   }
 
-  /** The process has started. */
+  /** Reads the root at process startup. */
   void start(Now now, Effects out) {
     state.become(Phase.COLD, 0, null, "reads the root", out);
     reader.ask((sentNanos, then, effects) -> onFirstRoot(then, effects), now, out);
@@ -99,11 +99,11 @@ final class Following implements Claim.Candidate {
     }
   }
 
-  /** Goes on from the root as it is known. */
+  /** Follows the leader in the latest known root, or claims a new epoch if it names this node. */
   private void settle(String why, Now now, Effects out) {
     Root root = view.known();
     if (root.leader().node().equals(site.self())) {
-      // Whatever that process still has under way was sent by somebody else than us.
+      // Requests still in flight from that process must be treated as those of another writer.
       // Rule: Take a new epoch at each start.
       claim("epoch " + root.epoch() + " was owned by this node before", now, out);
     } else {
@@ -121,7 +121,7 @@ final class Following implements Claim.Candidate {
     intake.begin(now, out);
   }
 
-  /** The epoch that this replica owned is over. */
+  /** Resumes following after this replica's own epoch has ended. */
   void resume(long epoch, @Nullable Handover handover, String why, Now now, Effects out) {
     Root root = view.known();
     if (handover != null) {
@@ -133,7 +133,7 @@ final class Following implements Claim.Candidate {
       settle(why, now, out);
     } else {
       follow(why, now, out);
-      // Whoever sealed may have died; nobody can write to this epoch any more.
+      // The replica that wrote the seal may have crashed, and the epoch accepts no more writes.
       later(
           site.jitterNanos(site.config().timing().rankStagger().toNanos()),
           now,
@@ -142,7 +142,7 @@ final class Following implements Claim.Candidate {
     }
   }
 
-  /** What was begun or planned until now no longer matters. */
+  /** Invalidates the pending callbacks and ends any suspicion in progress. */
   private void moveOn() {
     round++;
     Suspicion running = suspicion;
@@ -152,7 +152,7 @@ final class Following implements Claim.Candidate {
     }
   }
 
-  /** Does something later if the same leader is still followed. */
+  /** Schedules an action that runs only if this replica still follows the same leader. */
   private void later(long nanos, Now now, Agenda.Action what) {
     long asked = round;
     agenda.at(
@@ -165,8 +165,8 @@ final class Following implements Claim.Candidate {
   }
 
   /**
-   * If the leader's process has died, nobody needs to wait for its silence: a living one is heard
-   * again within a heartbeat or two.
+   * Suspects the leader early when its connection breaks. If its process has died, there is no need
+   * to wait for the failure timeout; a live leader is heard again within a heartbeat or two.
    */
   void onDisconnected(NodeId peer, Now now) {
     Root root = view.root();
@@ -196,7 +196,7 @@ final class Following implements Claim.Candidate {
     begun.begin(roster, now, out);
   }
 
-  /** Somebody or something shows that the leader lives. */
+  /** Records direct or indirect evidence that the leader is alive. */
   private void trust(String why, Now now) {
     contact.lives(now);
     if (state.phase() == Phase.SUSPECT) {
@@ -262,8 +262,8 @@ final class Following implements Claim.Candidate {
   }
 
   /**
-   * A newer root is known. That is no sign of life: the root is read so seldom that its writer may
-   * have died long since.
+   * Handles a newer root. This is no evidence that the leader is alive: the root is read so rarely
+   * that its writer may have died long ago.
    */
   void onNewRoot(Now now, Effects out) {
     Root root = view.known();
@@ -274,14 +274,14 @@ final class Following implements Claim.Candidate {
       return;
     }
     if (state.phase() != Phase.FOLLOWER && state.phase() != Phase.SUSPECT) {
-      return; // whoever asked for the root goes on from it
+      return; // the callback of the pending root read handles it
     }
     if (root.epoch() > state.epoch()) {
       settle("epoch " + root.epoch() + " belongs to " + root.leader().node(), now, out);
     }
   }
 
-  /** The log was read to its end, see {@link Puller.Follower#onEnd}. */
+  /** Called when the log has been read to its end; see {@link Puller.Follower#onEnd}. */
   private void onEnd(boolean sealed, long sentNanos, Now now, Effects out) {
     reads.onEnd(sentNanos, log.committed().slot(), now, out);
     Claim running = claim;
@@ -305,26 +305,24 @@ final class Following implements Claim.Candidate {
     state.enter(Phase.FOLLOWER, "the log grows, though the leader is not heard");
     out.trace(new Trace.Noted("s3 no take-over", state.reason()));
     if (contact.isMissing()) {
-      // That may have been its last: a living one goes on.
+      // That may have been the leader's last write. Check again soon: a live leader keeps writing.
       long soon = site.config().timing().heartbeatInterval().toNanos() / 5;
       later(soon, now, this::suspectMissing);
     }
   }
 
-  /** Of snapshots from the bucket. */
   SnapshotDownload download() {
     return intake.download();
   }
 
-  /** The state machine has moved on. */
+  /** Called when the state machine has applied more entries. */
   void onApplied(Now now, Effects out) {
     intake.onLogMoved(now, out);
   }
 
-  /** Everything that others say. */
   void onMessage(NodeId from, S3Message message, Now now, Effects out) {
     if (state.phase() == Phase.COLD || state.phase() == Phase.BOOTSTRAP) {
-      return; // the root comes first
+      return; // the root must be read first
     }
     long epoch = view.known().epoch();
     if (message.epoch() > epoch) {
@@ -386,7 +384,7 @@ final class Following implements Claim.Candidate {
   }
 
   private void onHeartbeat(NodeId from, S3Message.Heartbeat beat, Now now, Effects out) {
-    sendCredit(from, out); // tells a leader of an earlier epoch that there is a later one
+    sendCredit(from, out); // also notifies a stale leader of the newer epoch
     if (!isLeader(from, beat.epoch())) {
       return;
     }
@@ -412,7 +410,7 @@ final class Following implements Claim.Candidate {
     }
   }
 
-  /** Does what is due now and then. */
+  /** Runs periodic work, once per heartbeat interval. */
   void pulse(Now now, Effects out) {
     reads.tick(now, out);
     if (view.root() == null) {
@@ -440,7 +438,7 @@ final class Following implements Claim.Candidate {
     watch(now, out);
   }
 
-  /** Suspects the leader as soon as it has been silent for long enough. */
+  /** Suspects the leader as soon as its timeout expires. */
   private void watch(Now now, Effects out) {
     long left = contact.leftNanos(view.known(), now);
     if (left <= 0) {

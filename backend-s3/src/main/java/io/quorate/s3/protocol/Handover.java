@@ -7,14 +7,14 @@ import io.quorate.s3.protocol.append.OwnSeal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to hand leadership over.
+ * One attempt to transfer leadership.
  *
- * @param requestId the operator's request
- * @param untilNanos the leader goes on leading if it could not begin to seal by then
- * @param seal null until the window is empty
+ * @param requestId the ID of the admin request
+ * @param untilNanos the deadline to start sealing, after which the leader aborts the transfer
+ * @param seal null until no slots are in flight
  */
 record Handover(NodeId successor, long requestId, long untilNanos, @Nullable OwnSeal seal) {
-  /** The same, beyond the point of no return. */
+  /** Returns a copy in the sealing state, in which the leader can no longer resume. */
   Handover sealing(OwnSeal own) {
     return new Handover(successor, requestId, untilNanos, own);
   }

@@ -11,7 +11,7 @@ import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.store.Agenda;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the successor of a leader that handed over, again and again, until it has taken over. */
+/** Resends the handover message until a new epoch begins or the timeout expires. */
 final class HandoverNotice {
   private static final long REPEAT_NANOS = 100_000_000;
 
@@ -25,9 +25,9 @@ final class HandoverNotice {
   }
 
   /**
-   * The epoch is sealed for the successor.
+   * Starts notifying the successor after the epoch has been sealed.
    *
-   * @param end slot at which the epoch ended
+   * @param end the slot at which the epoch ended
    */
   void begin(Handover handover, long epoch, long end, long patienceNanos, Now now) {
     Order last = new Order(handover, epoch, end, now.monotonicNanos() + patienceNanos);
@@ -58,7 +58,7 @@ final class HandoverNotice {
     later(last, now);
   }
 
-  /** An epoch has begun: that of the successor, or of somebody else. */
+  /** Completes the handover when a later epoch begins, whichever replica owns it. */
   void onEpoch(long epoch, Effects out) {
     Order last = order;
     if (last != null && epoch > last.epoch) {
@@ -66,7 +66,7 @@ final class HandoverNotice {
     }
   }
 
-  /** Answers whoever asked for the hand-over. */
+  /** Completes the admin request, successfully if {@code why} is null. */
   void end(@Nullable Refusal why, Effects out) {
     Order last = order;
     if (last != null) {

@@ -11,7 +11,7 @@ import io.quorate.s3.protocol.members.Registry;
 import io.quorate.s3.protocol.members.Roster;
 import io.quorate.s3.protocol.store.Site;
 
-/** When a follower last heard of its leader, and how long that may stay silent. */
+/** A follower's failure detector: tracks the last contact with the leader and its timeout. */
 final class LeaderContact {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -34,7 +34,7 @@ final class LeaderContact {
     this.log = log;
   }
 
-  /** A leader is followed from now on. */
+  /** Resets the timers when this replica starts following a leader. */
   void begin(Now now) {
     sinceNanos = now.monotonicNanos();
     heardNanos = now.monotonicNanos();
@@ -43,27 +43,27 @@ final class LeaderContact {
     missing = false;
   }
 
-  /** Somebody or something shows that the leader lives. */
+  /** Records direct or indirect evidence that the leader is alive. */
   void lives(Now now) {
     heardNanos = now.monotonicNanos();
     missing = false;
   }
 
-  /** The leader itself was heard. What others say of it must not be told on as one's own. */
+  /** Records a message from the leader itself. Only direct contact may be reported to peers. */
   void heard(Now now) {
     heardItselfNanos = now.monotonicNanos();
   }
 
-  /** The log has grown. */
+  /** Records that the log has grown. */
   void grown(Now now) {
     grownNanos = now.monotonicNanos();
   }
 
   /**
-   * The connection to the leader broke. Counts only for one that was followed for a while, so that
-   * connections which break again and again do not pass leadership on and on.
+   * Records a broken connection to the leader. The break is ignored until the leader has been
+   * followed for one failure timeout, so that flapping connections do not cause repeated takeovers.
    *
-   * @return whether it counts
+   * @return false if the break is ignored
    */
   boolean breaks(Now now) {
     boolean counts = now.monotonicNanos() - sinceNanos >= timing.failureTimeout().toNanos();
@@ -71,27 +71,27 @@ final class LeaderContact {
     return counts;
   }
 
-  /** Whether the connection to it broke, and nothing was heard of it since. */
+  /** Returns true if the connection broke and nothing has shown the leader to be alive since. */
   boolean isMissing() {
     return missing;
   }
 
-  /** Whether this replica has itself heard it within the failure timeout. */
+  /** Returns true if this replica heard directly from the leader within the failure timeout. */
   boolean isHeard(Now now) {
     return now.monotonicNanos() - heardItselfNanos < timing.failureTimeout().toNanos();
   }
 
-  /** Whether two heartbeats did not come. */
+  /** Returns true if two heartbeats were missed. */
   boolean isSilent(Now now) {
     return now.monotonicNanos() - heardNanos > 2 * timing.heartbeatInterval().toNanos();
   }
 
-  /** Whether the log has not grown for a while. */
+  /** Returns true if the log has not grown for {@code tail-quiet}. */
   boolean isQuiet(Now now) {
     return now.monotonicNanos() - grownNanos >= timing.tailQuiet().toNanos();
   }
 
-  /** How long it may go on to be silent; {@link Long#MAX_VALUE}: nobody can tell yet. */
+  /** Returns the time until the leader is suspected, or {@link Long#MAX_VALUE} if not yet known. */
   long leftNanos(Root root, Now now) {
     // Rule: Hear the leader before missing it.
     long listensSince = Math.max(heardNanos, registry.settledNanos());
@@ -104,15 +104,15 @@ final class LeaderContact {
 
   private long patienceNanos(Root root) {
     NodeId leader = root.leader().node();
-    long rank = roster.rank(leader); // so many others suspect it before this replica does
+    long rank = roster.rank(leader); // the number of replicas that time out before this one
     long patience = timing.failureTimeout().toNanos() + rank * timing.rankStagger().toNanos();
     if (heardItselfNanos == NEVER && registry.knows(leader)) {
-      // It ended without a word, or the two have not met yet: this process may only just have
-      // started.
+      // Either the leader stopped without deregistering, or it has not connected yet because this
+      // process has only just started.
       patience += timing.failureTimeout().toNanos();
     }
     if (log.committed().slot() < root.open().start()) {
-      // Whoever took over writes nothing before the lease of the leader before it has ended.
+      // A new leader writes nothing until the previous leader's lease has expired.
       patience += site.config().leaseWaitNanos(root.leaseMillis());
     }
     return patience;

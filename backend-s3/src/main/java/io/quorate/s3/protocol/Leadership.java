@@ -34,12 +34,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica does while it owns one epoch: waits for the lease before it, orders proposals,
- * serves reads, feeds followers, publishes snapshots, hands over; and when it is sealed or deposed,
- * finds out the exact outcome of everything it had under way. A new one is made for each epoch.
+ * The behaviour of a replica while it owns an epoch. It waits for the previous lease to expire,
+ * orders proposals, serves reads, pushes entries to followers, publishes snapshots and transfers
+ * leadership. When sealed or deposed, it determines the exact outcome of every in-flight slot. Each
+ * epoch has its own instance.
  *
- * <p>Rule: Wait out the old lease. Invariants: nothing is admitted and no read is served unless
- * LEADING; what is acknowledged is below the end of the epoch, however late.
+ * <p>Rule: Wait out the old lease. Invariants: proposals and reads are accepted only in LEADING;
+ * every acknowledged slot is below the end of the epoch, however late it is acknowledged.
  */
 final class Leadership implements Pipeline.Leader {
   private final Site site;
@@ -101,9 +102,9 @@ final class Leadership implements Pipeline.Leader {
   }
 
   /**
-   * The epoch was won just now.
+   * Starts the epoch that this replica has just won.
    *
-   * @param leaseMillis what the leader before may still rely on
+   * @param leaseMillis the lease that the previous leader may still hold
    */
   void begin(long leaseMillis, @Nullable SnapshotRef newest, Now now, Effects out) {
     snapshot = newest;
@@ -151,16 +152,15 @@ final class Leadership implements Pipeline.Leader {
     return state.phase() == Phase.LEADING;
   }
 
-  /** Its slots on their way. */
   Pipeline pipeline() {
     return pipeline;
   }
 
-  /** Whether proposals had better wait. */
+  /** Returns true if the leader should apply back-pressure. */
   boolean saturated(boolean full, Now now) {
     roomAtNanos = Long.MAX_VALUE;
     if (!leading()) {
-      return false; // so that they are refused at once
+      return false; // so that proposals are rejected immediately
     }
     long at = pipeline.nextDepartureNanos(full, now);
     if (at <= now.monotonicNanos()) {
@@ -170,12 +170,14 @@ final class Leadership implements Pipeline.Leader {
     return true;
   }
 
-  /** When there may be room for a batch that waits. */
+  /** Returns the earliest time at which a waiting batch may be sent. */
   long roomAtNanos() {
     return roomAtNanos;
   }
 
-  /** The instant has come; whoever still wants room asks again. */
+  /**
+   * Clears an expired back-pressure deadline. The runtime asks again if a batch is still waiting.
+   */
   void onTick(Now now) {
     if (roomAtNanos <= now.monotonicNanos()) {
       roomAtNanos = Long.MAX_VALUE;
@@ -218,7 +220,6 @@ final class Leadership implements Pipeline.Leader {
     }
   }
 
-  /** Everything that others say; leaders listen to little. */
   void onMessage(NodeId from, S3Message message, Now now, Effects out) {
     if (message.epoch() > epoch) {
       pollRoot(now, out);
@@ -261,7 +262,7 @@ final class Leadership implements Pipeline.Leader {
     publisher.onChunk(chunk, now, out);
   }
 
-  /** Does what is due now and then. */
+  /** Runs periodic work, once per heartbeat interval. */
   void pulse(Now now, Effects out) {
     switch (state.phase()) {
       case WAIT_LEASE -> pushes.heartbeat(out);
@@ -316,20 +317,22 @@ final class Leadership implements Pipeline.Leader {
     }
   }
 
-  /** Last slot that somebody may already have read from the store. */
+  /** Returns the last slot that another replica may already have read from the store. */
   private long sentSlot() {
     return pipeline.isNowhere() ? log.committed().slot() : log.head().slot();
   }
 
-  /** Why the store takes nothing new; empty if it does. */
+  /** Returns the store's error if it is full, or an empty string otherwise. */
   String withoutRoom() {
     return pipeline.full();
   }
 
-  /** The bucket has not answered for long: others may fare better. */
+  /**
+   * Suspends leadership while the store is unresponsive, since another replica may still reach it.
+   */
   private void stall(Now now, Effects out) {
     if (transfer.isSealing()) {
-      return; // no way back
+      return; // sealing cannot be undone
     }
     transfer.fail(
         Refusal.of(RefusalCode.NOT_READY, "the store does not answer" + silence.why()), out);
@@ -347,7 +350,7 @@ final class Leadership implements Pipeline.Leader {
     return true;
   }
 
-  /** An operator wants another leader. */
+  /** Handles an admin request to transfer leadership. */
   void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
     if (site.self().equals(wanted)) {
       out.adminDone(requestId, null);
@@ -385,7 +388,7 @@ final class Leadership implements Pipeline.Leader {
     }
   }
 
-  /** The epoch ends where it should. */
+  /** Called when the seal for a planned handover is in place. */
   private void onOwnSeal(Now now, Effects out) {
     if (state.phase() == Phase.DRAINING) {
       end.sealedAt(log.head().slot() + 1);
@@ -398,7 +401,7 @@ final class Leadership implements Pipeline.Leader {
     beginResolving("epoch " + epoch + " is sealed at slot " + pipeline.sealedAt(), now, out);
   }
 
-  /** A newer root is known. */
+  /** Starts resolving in-flight slots if the new root has a later epoch. */
   void onNewRoot(Now now, Effects out) {
     if (view.known().epoch() > epoch) {
       Root root = view.known();
@@ -421,7 +424,7 @@ final class Leadership implements Pipeline.Leader {
     end.seek(now, out);
   }
 
-  /** The state machine has moved on. */
+  /** Called when the state machine has applied more entries. */
   void onApplied(Now now, Effects out) {
     pipeline.onApplied(log.applied(), now);
     if (end.isKnown()) {
@@ -429,7 +432,10 @@ final class Leadership implements Pipeline.Leader {
     }
   }
 
-  /** Callers are answered when their slot is applied; a change of role would end them before. */
+  /**
+   * Steps down once the epoch's slots are applied. Callers get their results when their slot is
+   * applied, and an earlier role change would fail their calls.
+   */
   private void leaveWhenApplied(Now now, Effects out) {
     boolean answered = log.applied() >= end.slot() - 1 || state.role() != Role.LEADER;
     if (!over && answered) {

@@ -12,8 +12,8 @@ import io.quorate.s3.protocol.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a leader is with handing over: it waits until the commands under way have ended, and then
- * seals its epoch itself. Before the seal it can go on leading, behind it there is no way back.
+ * The state of a leadership transfer. The leader waits for in-flight commands to complete and then
+ * seals its own epoch. It can resume leading only until sealing starts.
  */
 final class LeadershipTransfer {
   private final Store store;
@@ -22,9 +22,9 @@ final class LeadershipTransfer {
   private @Nullable Handover handover;
 
   /**
-   * Nothing is handed over yet.
+   * Creates an instance with no transfer in progress.
    *
-   * @param sealed called once the epoch has its seal
+   * @param sealed called once the epoch is sealed
    */
   LeadershipTransfer(Store store, Agenda.Action sealed) {
     this.store = store;
@@ -32,35 +32,34 @@ final class LeadershipTransfer {
     this.patienceNanos = store.site().config().timing().stepDownAfter().toNanos();
   }
 
-  /** An operator wants another leader. */
   void begin(NodeId successor, long requestId, Now now) {
     handover = new Handover(successor, requestId, now.monotonicNanos() + patienceNanos, null);
   }
 
-  /** What is under way; null if there is nothing. */
+  /** Returns the transfer in progress, or null if there is none. */
   @Nullable Handover handover() {
     return handover;
   }
 
-  /** Who is to lead next; null if nothing is under way. */
+  /** Returns the transfer's target, or null if no transfer is in progress. */
   @Nullable NodeId successor() {
     Handover running = handover;
     return running == null ? null : running.successor();
   }
 
-  /** Whether it waits for the commands under way. */
+  /** Returns true if the transfer is waiting for in-flight commands. */
   boolean isWaiting() {
     Handover running = handover;
     return running != null && running.seal() == null;
   }
 
-  /** Whether there is no way back. */
+  /** Returns true once sealing has started, after which the leader cannot resume. */
   boolean isSealing() {
     Handover running = handover;
     return running != null && running.seal() != null;
   }
 
-  /** Whether it has waited for too long. */
+  /** Returns true if the wait for in-flight commands has timed out. */
   boolean isLate(Now now) {
     Handover running = handover;
     return running != null
@@ -68,7 +67,7 @@ final class LeadershipTransfer {
         && now.monotonicNanos() >= running.untilNanos();
   }
 
-  /** Seals the epoch at a slot that nobody has written. */
+  /** Seals the epoch at the given unwritten slot. */
   void seal(long slot, Now now, Effects out) {
     Handover running = handover;
     if (running != null) {
@@ -78,7 +77,7 @@ final class LeadershipTransfer {
     }
   }
 
-  /** It came to nothing; the operator is told why. */
+  /** Aborts the transfer and fails the admin request with the given reason. */
   void fail(Refusal why, Effects out) {
     Handover running = handover;
     if (running != null) {

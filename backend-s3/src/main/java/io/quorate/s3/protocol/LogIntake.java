@@ -16,12 +16,12 @@ import io.quorate.s3.protocol.tail.Puller;
 import io.quorate.s3.protocol.tail.SnapshotDownload;
 
 /**
- * How a replica that owns no epoch gets the log: the leader pushes it; what did not come is read
- * from the bucket, and from a snapshot where the next slots are gone.
+ * Receives the log on a replica that owns no epoch. Normally the leader pushes entries. Missing
+ * entries are read from the bucket, or replaced by a snapshot if they have been truncated.
  */
 final class LogIntake implements Puller.Follower, SnapshotDownload.Receiver {
 
-  /** Whoever wants to know where the log ends. */
+  /** A listener that is notified when the end of the log is reached. */
   interface EndReader {
     /** See {@link Puller.Follower#onEnd}. */
     void onEnd(boolean sealed, long sentNanos, Now now, Effects out);
@@ -59,36 +59,35 @@ final class LogIntake implements Puller.Follower, SnapshotDownload.Receiver {
     this.pollNanos = limits.tailPollMin().toNanos();
   }
 
-  /** A leader is followed from now on. */
+  /** Starts catching up when this replica starts following a leader. */
   void begin(Now now, Effects out) {
     slotAtBeat = -1;
     readToEnd(now, out);
   }
 
-  /** Reads the log from the bucket until it ends. */
+  /** Reads the log from the bucket to its end. */
   void readToEnd(Now now, Effects out) {
     puller.pullToEnd(now, out);
   }
 
-  /** Reads no further. */
   void stop() {
     puller.stop();
   }
 
-  /** Whether nothing is being read, nor will be soon. */
+  /** Returns true if no read or download is in progress or scheduled. */
   boolean isIdle() {
     return !puller.running() && !download.active() && !pollDue;
   }
 
-  /** Of snapshots from the bucket. */
   SnapshotDownload download() {
     return download;
   }
 
   /**
-   * What a leader pushes is committed, whenever it arrives, if it links to what is here.
+   * Appends a pushed entry if it links to the local log. A pushed entry is always committed,
+   * however late it arrives.
    *
-   * @return whether it does
+   * @return true if the entry was appended
    */
   boolean take(NodeId from, S3Message.Push push, Now now, Effects out) {
     Entry entry = push.entry();
@@ -105,7 +104,7 @@ final class LogIntake implements Puller.Follower, SnapshotDownload.Receiver {
     return true;
   }
 
-  /** The leader says how far the log is: what it does not push is read. */
+  /** Pulls entries up to the leader's commit slot if pushes are not keeping up. */
   void onHeartbeat(long committed, Now now, Effects out) {
     long behind = committed - log.committed().slot();
     boolean fed = slotAtBeat >= 0 && slotAtBeat < log.committed().slot();
@@ -116,7 +115,7 @@ final class LogIntake implements Puller.Follower, SnapshotDownload.Receiver {
     }
   }
 
-  /** The log has grown, or the state machine has moved on: there may be room to read more. */
+  /** Resumes pulling after the log has grown or applied entries have freed buffer space. */
   void onLogMoved(Now now, Effects out) {
     puller.onLogMoved(now, out);
   }
@@ -132,7 +131,7 @@ final class LogIntake implements Puller.Follower, SnapshotDownload.Receiver {
     endReader.onEnd(sealed, sentNanos, now, out);
   }
 
-  /** While the leader is not heard, the bucket is all there is to learn from. */
+  /** Schedules a poll of the bucket, the only source of entries while the leader is silent. */
   void pollLater(Now now) {
     if (pollDue || !contact.isSilent(now)) {
       return;

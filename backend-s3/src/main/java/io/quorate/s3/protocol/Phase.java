@@ -5,59 +5,60 @@ package io.quorate.s3.protocol;
 import io.quorate.api.Role;
 
 /**
- * What a replica is doing; {@code docs/protocol/s3.md} says what holds meanwhile.
+ * The phases of a replica. {@code docs/protocol/s3.md} gives the invariants of each.
  *
  * <pre>
  * from        to          when
- * COLD        FOLLOWER    there is a root, of another node
- * COLD        SEALING     there is a root, of an earlier process of this node
+ * COLD        FOLLOWER    the root names another node
+ * COLD        SEALING     the root names an earlier process of this node
  * COLD        BOOTSTRAP   there is no root
- * BOOTSTRAP   LEADING     it founded the group
- * BOOTSTRAP   FOLLOWER    another one did
+ * BOOTSTRAP   LEADING     this replica created the group
+ * BOOTSTRAP   FOLLOWER    another replica created the group
  * FOLLOWER    SUSPECT     the leader is silent, or the connection to it broke
- * FOLLOWER    SEALING     the leader hands over to it
- * SUSPECT     FOLLOWER    the leader lives, or there is another one
- * SUSPECT     SEALING     nothing shows that it lives
- * SEALING     CASING      the end of the old epoch stands fast
- * SEALING     FOLLOWER    the root is another one
- * CASING      WAIT_LEASE  it owns the epoch, and the leader before had a lease
- * CASING      LEADING     it owns the epoch
- * CASING      FOLLOWER    the root is another one
- * WAIT_LEASE  LEADING     the lease is over
- * LEADING     DRAINING    an operator wants another leader
- * LEADING     STALLED     the store does not answer
- * STALLED     LEADING     it answers, and all that was under way is durable
- * DRAINING    LEADING     the commands under way did not end in time
- * DRAINING    FOLLOWER    it has sealed its epoch for the successor
- * DRAINING    STALLED     the store does not answer
+ * FOLLOWER    SEALING     the leader hands over to this replica
+ * SUSPECT     FOLLOWER    the leader is alive, or there is a new leader
+ * SUSPECT     SEALING     there is no evidence that the leader is alive
+ * SEALING     CASING      the end of the old epoch is fixed
+ * SEALING     FOLLOWER    the root has changed
+ * CASING      WAIT_LEASE  the claim succeeded, and the previous leader had a lease
+ * CASING      LEADING     the claim succeeded
+ * CASING      FOLLOWER    the root has changed
+ * WAIT_LEASE  LEADING     the lease has expired
+ * LEADING     DRAINING    an operator requests a leadership transfer
+ * LEADING     STALLED     the store is unresponsive
+ * STALLED     LEADING     the store responds, and all in-flight slots are durable
+ * DRAINING    LEADING     the in-flight commands did not complete in time
+ * DRAINING    FOLLOWER    the epoch is sealed for the successor
+ * DRAINING    STALLED     the store is unresponsive
  * any owner   RESOLVING   a seal or a later epoch is found
- * RESOLVING   FOLLOWER    it is known which of its slots are in the log
+ * RESOLVING   FOLLOWER    the end of the epoch is known
  * </pre>
  *
- * <p>Where a root names an earlier process of this node, SEALING follows in the place of FOLLOWER.
+ * <p>If the root names an earlier process of this node, the next phase is SEALING instead of
+ * FOLLOWER.
  */
 enum Phase {
-  /** Has not read the root yet. */
+  /** The replica has not read the root yet. */
   COLD(Role.RECOVERING),
-  /** Founds the group. */
+  /** The replica is creating the group. */
   BOOTSTRAP(Role.CANDIDATE),
-  /** Another replica leads, as far as is known. */
+  /** Another replica is believed to be the leader. */
   FOLLOWER(Role.FOLLOWER),
-  /** The leader was not heard; is it gone? */
+  /** The leader is silent, and the replica is checking whether it has failed. */
   SUSPECT(Role.FOLLOWER),
-  /** Finds the end of the log and seals it. */
+  /** The replica is finding the end of the log and sealing it. */
   SEALING(Role.CANDIDATE),
-  /** Replaces the root. */
+  /** The replica is replacing the root with a compare-and-set. */
   CASING(Role.CANDIDATE),
-  /** Owns the epoch, waits until the lease of the leader before is over. */
+  /** The replica owns the epoch and is waiting for the previous leader's lease to expire. */
   WAIT_LEASE(Role.CANDIDATE),
-  /** Orders commands. */
+  /** The replica is the leader and orders commands. */
   LEADING(Role.LEADER),
-  /** Owns the epoch, but the bucket has not answered for long: admits nothing. */
+  /** The replica owns the epoch but rejects requests because the store is unresponsive. */
   STALLED(Role.FOLLOWER),
-  /** Hands leadership over: its window empties, then it seals its own next slot. */
+  /** The leader is handing over: it drains its in-flight slots, then seals the next slot. */
   DRAINING(Role.LEADER),
-  /** Sealed or deposed: finds out which of its slots are in the log. */
+  /** The leader was sealed or deposed and is determining which of its slots are in the log. */
   RESOLVING(Role.LEADER);
 
   private final Role role;
@@ -70,7 +71,7 @@ enum Phase {
     return role;
   }
 
-  /** Whether the replica owns an epoch, or is finding out how its own has ended. */
+  /** Returns true if the replica owns an epoch or is determining where its epoch ended. */
   boolean ownsEpoch() {
     return compareTo(WAIT_LEASE) >= 0;
   }

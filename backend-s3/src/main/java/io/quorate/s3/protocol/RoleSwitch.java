@@ -7,18 +7,18 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a replica lead or follow, as {@link Leadership} and {@link Following} find it must. */
+/** Callbacks through which {@link Leadership} and {@link Following} change the replica's role. */
 interface RoleSwitch {
-  /** This replica owns the newest epoch. */
+  /** Called when this replica has won the latest epoch. */
   void onWon(long leaseMillis, Now now, Effects out);
 
   /**
-   * The epoch that it owned is over, and everything that could be told was told.
+   * Called when this replica's epoch has ended and every known outcome has been reported.
    *
-   * @param handover completed; null if it was not the leader's will
+   * @param handover the completed transfer, or null if the leader did not step down voluntarily
    */
   void onLeadershipOver(@Nullable Handover handover, String why, Now now, Effects out);
 
-  /** A snapshot from the bucket replaces the state. */
+  /** Called when a snapshot from the bucket replaces the local state. */
   void onInstall(SnapshotRef snapshot);
 }

@@ -35,12 +35,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One S3 replica: hands events to whom they concern. It owns an epoch or it does not; {@link
- * Leadership} and {@link Following} know the rest.
+ * An S3 replica. It dispatches protocol inputs to {@link Leadership} while it owns an epoch, and to
+ * {@link Following} otherwise.
  *
- * <p>Invariants: a {@link Leadership} exists exactly while this incarnation owns the newest epoch
- * that it knows, or is still finding out how that epoch ended; every request to the bucket has
- * somebody who takes its answer, whatever it is.
+ * <p>Invariants: a {@link Leadership} exists exactly while this incarnation owns the latest known
+ * epoch or is still determining where its epoch ended; every request to the bucket has a handler
+ * for every possible result.
  */
 public final class S3Replica implements ReplicaCore, RoleSwitch {
   private final Site site;
@@ -61,7 +61,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   private long lastToken;
   private long nowNanos;
 
-  /** Makes the core of one replica; it does nothing before {@link #restore}. */
+  /** Creates a replica that is idle until {@link #restore} is called. */
   public S3Replica(Seat seat, S3Config config) {
     this.site = Site.of(seat, config);
     this.requests = new Requests(site, agenda);
@@ -113,7 +113,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
       case Event.SnapshotReceived received -> following.download().onReceived(received, now, out);
       case Event.Admin admin -> onAdmin(admin, now, out);
       case Event.Persisted persistedNow -> {} // nothing waits for it
-      case Event.Room room -> {} // the log is elsewhere
+      case Event.Room room -> {} // the log is not on the local disk
       case Event.Disconnected gone -> following.onDisconnected(gone.peer(), now);
       case Event.Damaged damaged ->
           throw new InvariantViolation("the S3 backend keeps no log here: " + damaged);
@@ -132,7 +132,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
     agenda.run(now, out);
   }
 
-  /** Remembers the newest root, so that an older one is refused by name after a restart. */
+  /** Persists the latest root's identity, so that an older root is detected after a restart. */
   private void persistRoot(Effects out) {
     HardState seen = view.floor();
     if (!seen.equals(persisted)) {

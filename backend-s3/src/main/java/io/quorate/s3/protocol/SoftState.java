@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.RoleChange;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica is doing, for whom, and what it told the runtime about that. */
+/** A replica's current phase, and the role, epoch and leader last reported to the runtime. */
 final class SoftState {
   private final NodeId self;
   private Phase phase = Phase.COLD;
@@ -26,7 +26,7 @@ final class SoftState {
     return phase;
   }
 
-  /** As the runtime knows it. */
+  /** Returns the role last reported to the runtime. */
   Role role() {
     return role;
   }
@@ -39,24 +39,24 @@ final class SoftState {
     return leader;
   }
 
-  /** Why the phase last changed. */
+  /** Returns the reason for the last phase or role change. */
   String reason() {
     return reason;
   }
 
-  /** Changes the phase, and tells the runtime. */
+  /** Changes the phase and notifies the runtime. */
   void become(Phase next, long nextEpoch, @Nullable NodeId nextLeader, String why, Effects out) {
     enter(next, why);
     tell(next.role(), nextEpoch, nextLeader, why, out);
   }
 
-  /** Changes the phase; the runtime need not know yet, or never. */
+  /** Changes the phase without notifying the runtime. */
   void enter(Phase next, String why) {
     phase = next;
     reason = why;
   }
 
-  /** Tells the runtime what this replica is, whatever it is doing. */
+  /** Reports a role to the runtime without changing the phase. */
   void tell(Role nextRole, long nextEpoch, @Nullable NodeId nextLeader, String why, Effects out) {
     Check.that(nextEpoch >= epoch, "epoch goes back from %s to %s", epoch, nextEpoch);
     Check.that(

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this replica knows of the bucket, in words. The words of the last time are kept: a simulator
- * asks after each event, and hardly any event changes them.
+ * Formats this replica's view of the bucket for status output. The result is cached because the
+ * simulator requests it after every input and it rarely changes.
  */
 final class StatusDetails {
   private record Facts(@Nullable Root root, int inFlight, int window, @Nullable String trouble) {
-    /** Roots are told apart by who they are: comparing all their fields takes long. */
+    /** Compares roots by identity, because comparing all their fields is slow. */
     @SuppressWarnings("ReferenceEquality")
     boolean sameAs(@Nullable Facts other) {
       return other != null
@@ -31,11 +31,11 @@ final class StatusDetails {
   private SortedMap<String, String> words = Collections.unmodifiableSortedMap(new TreeMap<>());
 
   /**
-   * The details by name.
+   * Returns the status details, keyed by name.
    *
-   * @param root the newest one known; null before the first was read
-   * @param pipeline that of the epoch that this replica owns; null if it owns none
-   * @param trouble what the store answered last that was no answer
+   * @param root the latest known root, or null if none has been read
+   * @param pipeline the pipeline of this replica's epoch, or null if it owns none
+   * @param trouble the latest store error, or null if there is none
    */
   SortedMap<String, String> of(
       @Nullable Root root, @Nullable Pipeline pipeline, @Nullable String trouble) {

@@ -9,7 +9,8 @@ import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.Store;
 
 /**
- * Whether the store answers a leader; if not for {@code step-down-after}, others may fare better.
+ * Detects that the store has not responded to the leader for {@code step-down-after}. Another
+ * replica may still be able to reach it.
  */
 final class StoreSilence {
   private final Requests requests;
@@ -24,12 +25,12 @@ final class StoreSilence {
     this.patienceNanos = store.site().config().timing().stepDownAfter().toNanos();
   }
 
-  /** Whether the store has not answered for too long. */
+  /** Returns true if the store has been unresponsive for {@code step-down-after}. */
   boolean isTooLong(Now now) {
     return sinceNanos() <= now.monotonicNanos() - patienceNanos;
   }
 
-  /** That the store is full is an answer, and alike for all. */
+  /** Returns when the silence began. A full store is not silent, and is full for all replicas. */
   private long sinceNanos() {
     long oldest = pipeline.full().isEmpty() ? pipeline.oldestNanos() : Long.MAX_VALUE;
     return Math.min(
@@ -37,17 +38,17 @@ final class StoreSilence {
         requests.noReadSince(reader.failingSinceNanos(), patienceNanos));
   }
 
-  /** Whether everything that was asked of the store has its answer. */
+  /** Returns true if no slot is in flight and reads of the root succeed. */
   boolean isOver() {
     return pipeline.isEmpty() && reader.failingSinceNanos() == Long.MAX_VALUE;
   }
 
-  /** For people. */
+  /** Returns a description of the outage for status and error messages. */
   String describe() {
     return "the store has not answered for " + patienceNanos / 1_000_000 + " ms" + why();
   }
 
-  /** What the store said last, behind a colon; empty if nothing is wrong with it. */
+  /** Returns the latest store error prefixed with a colon, or an empty string if there is none. */
   String why() {
     String trouble = requests.trouble();
     return trouble == null ? "" : ": " + trouble;

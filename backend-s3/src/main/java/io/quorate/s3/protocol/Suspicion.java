@@ -12,9 +12,9 @@ import io.quorate.s3.protocol.members.Roster;
 import io.quorate.s3.protocol.store.Store;
 
 /**
- * One suspicion that the leader is gone: all members are asked whether they hear it, and the log is
- * read twice, a heartbeat apart, to see whether it grows. Rule: Take over only from a silent
- * leader.
+ * One check of whether the leader has failed. It asks all members whether they hear from the
+ * leader, and reads the log twice, one heartbeat interval apart, to see whether it grows. Rule:
+ * Take over only from a silent leader.
  */
 final class Suspicion {
   private final Store store;
@@ -30,14 +30,14 @@ final class Suspicion {
     this.intake = intake;
   }
 
-  /** Asks. */
+  /** Pings the other members and starts reading the log. */
   void begin(Roster roster, Now now, Effects out) {
     S3Message.Ping ping = new S3Message.Ping(store.view().known().epoch());
     for (NodeId member : roster.others()) {
       out.send(new Outgoing(member, ping));
     }
-    // What was written before the silence is read now, so as not to pass for a sign of life later.
-    // A leader that lives has until then to answer, also if it was this replica that slept.
+    // Read older entries now, so that the second read does not mistake them for new writes. A live
+    // leader has until that read to respond, even if it was this replica that was paused.
     readToEnd(now, out);
     long heartbeat = store.site().config().timing().heartbeatInterval().toNanos();
     store
@@ -66,17 +66,17 @@ final class Suspicion {
             out);
   }
 
-  /** It is confirmed or refuted. */
+  /** Ends the check once the suspicion is confirmed or refuted. */
   void end() {
     ended = true;
   }
 
-  /** Whether the end of the log that was just read decides. */
+  /** Returns true once the second, deciding read of the log has started. */
   boolean isDeciding() {
     return deciding;
   }
 
-  /** Whether somebody has written since the leader had its time to answer. */
+  /** Returns true if the log has grown since the leader's time to respond expired. */
   boolean logHasGrown() {
     return log.committed().slot() > slot;
   }

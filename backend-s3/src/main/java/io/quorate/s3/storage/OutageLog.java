@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in the log that a store gives no useful answer to anybody, once every minute while that
- * lasts, and when it is over. Safe for several threads.
+ * Logs a warning once a minute while all requests to a store fail, and again when the store
+ * recovers. Thread-safe.
  */
 final class OutageLog implements ObjectStore {
   private static final Logger LOG = LoggerFactory.getLogger(OutageLog.class);
@@ -42,13 +42,13 @@ final class OutageLog implements ObjectStore {
             if (!line.isEmpty()) {
               LOG.warn(line);
             }
-          } finally { // whatever becomes of the log, who waits must hear of it
+          } finally { // notify the listener even if logging fails
             listener.onDone(result);
           }
         });
   }
 
-  /** Notes an answer; what is to be said now, mostly nothing. */
+  /** Records a result and returns the message to log, or an empty string if none is due. */
   synchronized String note(ObjectResult result, long nowNanos) {
     String trouble =
         switch (result) {

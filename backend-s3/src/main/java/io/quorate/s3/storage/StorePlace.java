@@ -10,43 +10,43 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where the objects of a group are. */
+/** The location of a group's objects. */
 public sealed interface StorePlace {
 
-  /** In a folder of this machine. */
+  /** A local directory. */
   record Folder(Path path) implements StorePlace {}
 
   /**
-   * In a bucket.
+   * A bucket.
    *
-   * @param probe try, at every start, whether it keeps the promises that the protocol rests on
+   * @param probe whether to verify the store's guarantees before a group is created in it
    */
   record Bucket(BucketAccess access, boolean probe) implements StorePlace {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
-    /** What a server that checks no signature is given: any keys will do. */
+    /** Placeholder credentials for servers that do not verify signatures. */
     private static final BucketAccess.Keys ANY_KEYS = new BucketAccess.Keys("quorate", "quorate");
   }
 
-  /** What kind of store holds the objects. */
+  /** The type of store that holds the objects. */
   enum Kind {
-    /** A bucket behind the S3 protocol. */
+    /** An S3-compatible bucket. */
     BUCKET,
-    /** A folder of this machine. */
+    /** A local directory. */
     FOLDER
   }
 
-  /** With which keys requests are signed. */
+  /** The source of the credentials that sign requests. */
   enum Credentials {
-    /** Those that the tools of AWS would use: environment, profile, role of the machine. */
+    /** The default AWS provider chain: environment, profile, instance role. */
     CHAIN,
-    /** Made up: for servers that check none. */
+    /** Placeholder credentials, for servers that do not verify them. */
     NONE
   }
 
   /**
-   * Reads the keys that say where the store is. Those of the other kind may stand there as well, so
-   * that switching is one line.
+   * Reads the settings that locate the store. Settings for the other type of store are allowed too,
+   * so that switching is a one-line change.
    */
   static StorePlace read(ConfigSection section) {
     ConfigSection everywhere = section.clusterWide();
@@ -69,7 +69,7 @@ public sealed interface StorePlace {
     return new Bucket(access, probe);
   }
 
-  /** Reads the keys that say how a bucket is reached. */
+  /** Reads the connection settings for a bucket. */
   static BucketAccess access(ConfigSection section, String bucket) {
     Optional<String> region = section.optionalText("region");
     @Nullable URI endpoint = endpoint(section);
@@ -87,7 +87,7 @@ public sealed interface StorePlace {
         quotedEtags);
   }
 
-  /** Whether a bucket can have this name. */
+  /** Returns true if {@code name} is a valid bucket name. */
   static boolean isBucket(String name) {
     return Bucket.NAME.matcher(name).matches();
   }
@@ -101,7 +101,7 @@ public sealed interface StorePlace {
     try {
       endpoint = URI.create(text);
     } catch (IllegalArgumentException e) {
-      // Told below, as any other text that is no address.
+      // Reported below, like any other invalid address.
     }
     if (endpoint == null
         || endpoint.getHost() == null

@@ -20,9 +20,9 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The log in the configured store; opened without the probe, which would write. */
+/** The log in the configured store. Read-only operations skip the probe, because it writes. */
 public final class StoredLog implements SharedLog {
-  /** Leads a restored group whose members are not known, until one of them takes over. */
+  /** The placeholder leader of a restored group with unknown members, until one takes over. */
   private static final NodeId NOBODY = NodeId.of("nobody");
 
   private final StorePlace place;
@@ -31,10 +31,10 @@ public final class StoredLog implements SharedLog {
   private final ObjectStorage storage;
 
   /**
-   * A log that is opened when it is needed.
+   * Creates a log that opens the store on demand.
    *
-   * @param partBytes of a snapshot in one object
-   * @param storage opens the store for a group that is to be founded
+   * @param partBytes the maximum number of snapshot bytes in one object
+   * @param storage opens the store when a group is to be created
    */
   public StoredLog(StorePlace place, String prefix, int partBytes, ObjectStorage storage) {
     this.place = place;
@@ -87,7 +87,7 @@ public final class StoredLog implements SharedLog {
     return switch (place) {
       case StorePlace.Folder folder -> {
         if (!Files.isDirectory(folder.path())) {
-          // To open it would make it.
+          // Opening the store would create the directory.
           throw new IOException("there is no folder " + folder.path() + " to inspect");
         }
         yield FolderStore.open(folder.path());

@@ -37,9 +37,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@code docs/protocol/s3.md} as far as the bucket shows them, checked at every
- * request and every commit. Knows the one log by what committed means alone: slot after slot, what
- * the root's segments say holds data.
+ * Checks, at every request and commit, the rules of {@code docs/protocol/s3.md} that are observable
+ * in the bucket. It derives the reference log from the definition of commit alone: the consecutive
+ * slots that hold entries in the root's segments.
  */
 public final class BucketRules implements BucketInvariant {
   private final GroupId name = GroupId.of("sim");
@@ -56,7 +56,7 @@ public final class BucketRules implements BucketInvariant {
   private @Nullable SimBucket bucket;
   private @Nullable Root root;
 
-  /** Rules for a group whose keys begin with this prefix. */
+  /** Creates a checker for a group with the given key prefix. */
   public BucketRules(String prefix) {
     keys = new ObjectKeys(prefix, name);
   }
@@ -67,17 +67,17 @@ public final class BucketRules implements BucketInvariant {
     bucket = ofGroup;
   }
 
-  /** The root as it is now; null before the group was founded. */
+  /** Returns the current root, or null if the group has not been created. */
   public @Nullable Root root() {
     return root;
   }
 
-  /** Last slot of the one log. */
+  /** Returns the last slot of the reference log. */
   public long lastSlot() {
     return log.size();
   }
 
-  /** The keys of the group. */
+  /** Returns the group's keys. */
   public ObjectKeys keys() {
     return keys;
   }
@@ -100,7 +100,7 @@ public final class BucketRules implements BucketInvariant {
     }
   }
 
-  // What leaves a replica.
+  // Requests sent by replicas.
 
   @Override
   public void onSent(SimRequest sent) {
@@ -158,7 +158,7 @@ public final class BucketRules implements BucketInvariant {
   private void deletes(SimRequest sent, @Nullable Named named) {
     Root now = root;
     if (named == null || now == null) {
-      return; // trials
+      return; // such as probe keys and registrations
     }
     switch (named) {
       case Named.RootKey rootKey -> require(false, "the root is deleted by", sent.node());
@@ -192,7 +192,7 @@ public final class BucketRules implements BucketInvariant {
     return false;
   }
 
-  // What is executed.
+  // Requests executed by the bucket.
 
   @Override
   public void onExecuted(Execution done) {
@@ -213,7 +213,7 @@ public final class BucketRules implements BucketInvariant {
     }
   }
 
-  /** Nothing is wrong that could happen to one; but one that is written again is worth to meet. */
+  /** Records coverage of re-registration. Any change to a well-formed registration is allowed. */
   private void onRegistration(Execution done) {
     byte[] after = done.after();
     if (keys.registered(done.request().key()) != null && done.changed() && after != null) {
@@ -309,7 +309,7 @@ public final class BucketRules implements BucketInvariant {
     String key = keys.slot(before.epoch(), end);
     byte[] there = bucket().get(key);
     Named.SlotKey slot = new Named.SlotKey(before.epoch(), end);
-    require( // what comes of it is to be seen where the rule is left out
+    require( // if the rule is disabled, let the run continue to show the consequences
         Rule.SEAL.isOff()
             || (there != null && object(key, slot, there) instanceof StoredObject.Seal),
         "rule: Seal before taking over; no seal at the recorded end",
@@ -435,7 +435,7 @@ public final class BucketRules implements BucketInvariant {
     grow();
   }
 
-  /** Follows the commit rule as far as the bucket now goes. */
+  /** Extends the reference log with all entries that are now committed in the bucket. */
   private void grow() {
     Root now = root;
     while (now != null) {
@@ -459,7 +459,7 @@ public final class BucketRules implements BucketInvariant {
     }
   }
 
-  // What replicas say.
+  // Outcomes reported by replicas.
 
   @Override
   public void onCommitted(NodeId node, Entry entry) {

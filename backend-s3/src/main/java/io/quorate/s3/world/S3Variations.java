@@ -45,8 +45,7 @@ public final class S3Variations {
     return new S3Config.Append(
         (int) random.bitsBetween(1, 16),
         random.bitsBetween(500, 1 << 20),
-        // A slot takes long: with a few commands in each, callers would ask for more than ever
-        // fits.
+        // Slots are slow to write, so tiny batches could never keep up with the workload.
         (int) random.bitsBetween(8_000, 1 << 20),
         (int) random.bitsBetween(16, 1_000),
         linger,

@@ -8,11 +8,11 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
 
-/** S3 as the simulator runs it: a configuration for each seed, and the rules of its bucket. */
+/** Simulator setups for the S3 backend: a configuration per seed, and the bucket invariants. */
 public final class S3Worlds {
   private S3Worlds() {}
 
-  /** S3 with options drawn from the seed. */
+  /** Returns a backend with a random configuration derived from the seed. */
   public static SimBackend swarm() {
     return new SimBackend(
         "s3",
@@ -22,7 +22,7 @@ public final class S3Worlds {
         () -> List.of(new BucketRules("")));
   }
 
-  /** The same, but leaders' reads wait for what was sent before them, and are held to that. */
+  /** Returns a randomly configured backend that uses, and is checked for, the SENT read barrier. */
   public static SimBackend swarmWithBarrier() {
     return new SimBackend(
         "s3",
@@ -38,12 +38,12 @@ public final class S3Worlds {
         () -> List.of(new BucketRules("")));
   }
 
-  /** S3 with this configuration. */
+  /** Returns a backend with a fixed configuration. */
   public static SimBackend with(S3Config config) {
     return with(config, new BucketRules(config.prefix()));
   }
 
-  /** S3 with this configuration, for one run that is watched by these rules. */
+  /** Returns a backend with a fixed configuration, for a single run checked by {@code rules}. */
   public static SimBackend with(S3Config config, BucketRules rules) {
     boolean sent = config.reads().barrier() == S3Config.ReadBarrier.SENT;
     return new SimBackend(

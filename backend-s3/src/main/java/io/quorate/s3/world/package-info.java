@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The S3 backend as the simulator runs it, for its tests and for {@code ./quorate sim}
- * alike: a configuration for each seed, and the rules about what may be in the bucket.
+ * Internal: Simulator support for the S3 backend, used by its tests and by {@code ./quorate sim}.
+ * It provides a configuration for each seed and the bucket invariants.
  *
- * <p>Needs {@code quorate-testkit}, which users of the backend do not get: nothing outside of this
- * package refers to it.
+ * <p>This package requires {@code quorate-testkit}, which is not a dependency of the backend's
+ * users, so no other package refers to it.
  *
  * <p>Starting points: {@link io.quorate.s3.world.S3Worlds}, {@link
  * io.quorate.s3.world.BucketRules}.

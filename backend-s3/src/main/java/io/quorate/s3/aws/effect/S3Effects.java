@@ -35,15 +35,16 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  *         .onDone(order -> filed(order)))
  * }</pre>
  *
- * <p>The object has the key of the effect as metadata {@value #EFFECT}, by which a repeated attempt
- * finds that it is done. Nothing is overwritten: if the object is somebody else's, the effect is a
- * dead letter. An object that was deleted in the meantime may be created again by a late attempt.
+ * <p>The effect's key is stored in the object's {@value #EFFECT} metadata, so a retry can detect
+ * that an earlier attempt succeeded. Objects are never overwritten: if another writer created the
+ * object, the effect becomes a dead letter. A late attempt may recreate an object that has since
+ * been deleted.
  */
 public final class S3Effects implements EffectHandler {
-  /** Name of the metadata that says which effect created an object. */
+  /** The metadata key that identifies the effect that created an object. */
   public static final String EFFECT = "quorate-effect";
 
-  /** What is to be there. */
+  /** The PUT request and content of an object to create. */
   public record NewObject(PutObjectRequest request, byte[] bytes) {}
 
   private final S3AsyncClient client;
@@ -60,13 +61,14 @@ public final class S3Effects implements EffectHandler {
   }
 
   /**
-   * Creates these objects, each from the payload of an effect; the state machine is told nothing.
+   * Returns a handler that creates an object from each effect's payload. It does not notify the
+   * state machine of completion.
    */
   public static S3Effects by(S3AsyncClient client, Function<byte[], NewObject> objects) {
     return new S3Effects(client, objects, payload -> null);
   }
 
-  /** The same, which tells the state machine by a command that is made of the payload. */
+  /** Returns a copy that notifies the state machine with a command built from the payload. */
   public S3Effects onDone(Function<byte[], byte @Nullable []> command) {
     return new S3Effects(client, objects, command);
   }
@@ -129,7 +131,7 @@ public final class S3Effects implements EffectHandler {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
     } finally {
-      call.cancel(true); // nobody waits for it any more if this was interrupted
+      call.cancel(true); // cancels the request if the wait was interrupted
     }
   }
 }

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Effects on buckets, whatever the backend of the group.
+ * API: Side effects that write to S3 buckets. They work with every backend.
  *
  * <p>Starting point: {@link io.quorate.s3.aws.effect.S3Effects}.
  */

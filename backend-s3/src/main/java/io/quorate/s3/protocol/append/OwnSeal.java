@@ -15,8 +15,8 @@ import io.quorate.s3.protocol.store.Site;
 import io.quorate.s3.protocol.store.Store;
 
 /**
- * A leader ends its own epoch to hand over: it seals the slot that it would write next. Once the
- * first attempt has left there is no way back.
+ * Ends a leader's own epoch for a handover by sealing the slot it would write next. This cannot be
+ * undone once the first attempt has been sent.
  */
 public final class OwnSeal {
 
@@ -32,9 +32,9 @@ public final class OwnSeal {
   private boolean ended;
 
   /**
-   * Seals {@code slot}, which nobody has written.
+   * Prepares a seal for {@code slot}, which must hold no entry.
    *
-   * @param sealed the slot holds a seal, this one or another's
+   * @param sealed called once the slot holds a seal from this or another replica
    */
   public OwnSeal(Store store, long slot, Agenda.Action sealed, Now now) {
     this.site = store.site();
@@ -55,12 +55,12 @@ public final class OwnSeal {
             .bytes(root.group());
   }
 
-  /** The outcome does not matter any more. */
+  /** Stops retrying and ignores any outstanding response. */
   public void abandon() {
     ended = true;
   }
 
-  /** Makes an attempt. */
+  /** Sends one attempt to create the seal. */
   public void send(Now now, Effects out) {
     if (ended) {
       return;

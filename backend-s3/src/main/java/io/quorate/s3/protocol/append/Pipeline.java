@@ -22,29 +22,29 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * The slots of one epoch on their way to the bucket.
+ * Writes the slots of one epoch to the bucket, several at a time.
  *
  * <p>Rule: Send the same bytes again. Rule: Read back what is unclear. Rule: Acknowledge without
- * gaps. Invariants: slots are dense; nothing at or above a seal is ever reported as stored.
+ * gaps. Invariants: slots are consecutive; no slot at or above a seal is ever reported as stored.
  */
 public final class Pipeline {
-  /** Bounds of the wait after a lost race with another attempt for the same key. */
+  /** Maximum jitter added to the retry delay after a conflicting write to the same key. */
   private static final long CONFLICT_NANOS = 45_000_000;
 
   private static final long CONFLICT_LEAST_NANOS = 5_000_000;
 
   private static final long HEDGE_MAX_NANOS = 2_500_000_000L;
 
-  /** Whoever leads the epoch. */
+  /** Callbacks to the leader of the epoch. */
   public interface Leader {
     /**
-     * This slot and all before it are durable: committed.
+     * Called when this slot and all earlier ones are durable, and therefore committed.
      *
-     * @param firstSentNanos when its first attempt left
+     * @param firstSentNanos when the slot's first attempt was sent
      */
     void onStored(long slot, long firstSentNanos, Now now, Effects out);
 
-    /** There is a seal where one of the slots should be; no verdict yet. */
+    /** Called when a seal is found in an in-flight slot. The slot's outcome is not yet known. */
     void onSeal(Now now, Effects out);
   }
 
@@ -56,7 +56,7 @@ public final class Pipeline {
     final long firstSentNanos;
     int attempts;
 
-    /** Attempts that nobody answered; the next one is awaited for longer. */
+    /** Number of attempts that timed out. Each one increases the next timeout. */
     int silences;
 
     boolean durable;
@@ -64,16 +64,16 @@ public final class Pipeline {
     boolean resendDue;
     long lastSentNanos;
 
-    /** Whether the budget of PUTs was running out when the last attempt left. */
+    /** Whether the PUT budget was low when the last attempt was sent. */
     boolean rationed;
 
-    /** Attempts that have no answer yet. */
+    /** Number of attempts in flight. */
     int open;
 
-    /** Whether an attempt may have been executed, or still be. */
+    /** Whether an attempt may have been executed, or may still be. */
     boolean doubtful;
 
-    /** Why the store has no room for it; empty if that was not the last answer. */
+    /** The error text if the last response reported a full store; empty otherwise. */
     String full = "";
 
     Slot(long slot, String key, byte[] bytes, int commands, long firstSentNanos) {
@@ -98,7 +98,7 @@ public final class Pipeline {
   private long sealedAt = Long.MAX_VALUE;
   private boolean closed;
 
-  /** The pipeline of an epoch that this incarnation owns. */
+  /** Creates the pipeline for an epoch that this incarnation owns. */
   public Pipeline(Store store, long epoch, Leader leader) {
     this.site = store.site();
     this.group = store.view().known().group();
@@ -109,7 +109,7 @@ public final class Pipeline {
     this.departures = new Departures(site.config().append());
   }
 
-  /** Freezes the bytes of a slot and sends them. */
+  /** Encodes an entry and sends it. All retries use the same bytes. */
   public void add(Entry entry, Now now, Effects out) {
     Check.that(
         !closed && sealedAt == Long.MAX_VALUE,
@@ -133,54 +133,54 @@ public final class Pipeline {
     send(slot, now, out);
   }
 
-  /** When the next batch may leave, see {@link Departures#nextAt}. */
+  /** Returns when the next batch may be sent; see {@link Departures#nextAt}. */
   public long nextDepartureNanos(boolean full, Now now) {
     return departures.nextAt(full, inFlight.size(), bytesInFlight, now.monotonicNanos());
   }
 
-  /** So many commands wait for the next batch. */
+  /** Records the number of commands waiting for the next batch. */
   public void onGathered(int commands) {
     departures.gathered(commands);
   }
 
-  /** The state machine has moved on to this slot. */
+  /** Records that the state machine has applied all slots up to {@code slot}. */
   public void onApplied(long slot, Now now) {
     departures.applied(slot, now.monotonicNanos());
   }
 
-  /** How many slots may be on their way now. */
+  /** Returns the current limit on in-flight slots. */
   public int window() {
     return departures.window();
   }
 
-  /** How many slots are on their way. */
+  /** Returns the number of in-flight slots. */
   public int inFlight() {
     return inFlight.size();
   }
 
-  /** Whether nothing is on its way. */
+  /** Returns true if no slot is in flight. */
   public boolean isEmpty() {
     return inFlight.isEmpty();
   }
 
-  /** The lowest slot at which a seal was found; {@link Long#MAX_VALUE} if none was. */
+  /** Returns the lowest slot in which a seal was found, or {@link Long#MAX_VALUE} if none. */
   public long sealedAt() {
     return sealedAt;
   }
 
-  /** Whether it is known of all slots below this one that they are durable. */
+  /** Returns true if all slots below {@code slot} are known to be durable. */
   public boolean isDurableBelow(long slot) {
     Slot oldest = inFlight.peekFirst();
     return oldest == null || oldest.slot >= slot;
   }
 
-  /** Since when the oldest slot is on its way; {@link Long#MAX_VALUE} if none is. */
+  /** Returns when the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE} if none. */
   public long oldestNanos() {
     Slot oldest = inFlight.peekFirst();
     return oldest == null ? Long.MAX_VALUE : oldest.firstSentNanos;
   }
 
-  /** Ends: what is still under way may be executed at any later time, and nobody will care. */
+  /** Closes the pipeline. In-flight writes may still execute later; their results are ignored. */
   public void close() {
     closed = true;
     inFlight.clear();
@@ -188,15 +188,18 @@ public final class Pipeline {
   }
 
   /**
-   * Why the store has no room for the oldest slot, so that nothing new can be committed; empty if
-   * it has.
+   * Returns the error text if the store is too full for the oldest slot, which blocks all commits,
+   * or an empty string otherwise.
    */
   public String full() {
     Slot oldest = inFlight.peekFirst();
     return oldest == null ? "" : oldest.full;
   }
 
-  /** Whether nothing that is on its way can be in the store now: no attempt was taken. */
+  /**
+   * Returns true if the store is full and has definitely rejected every attempt for the oldest
+   * slot, so that no in-flight slot can be part of the log yet.
+   */
   public boolean isNowhere() {
     Slot oldest = inFlight.peekFirst();
     return oldest != null && !oldest.full.isEmpty() && !oldest.doubtful && oldest.open == 0;
@@ -205,7 +208,7 @@ public final class Pipeline {
   private void send(Slot slot, Now now, Effects out) {
     S3Config.Requests config = site.config().requests();
     boolean hedged = config.hedge() && latency.lateNanos() != Long.MAX_VALUE;
-    // Where a lost answer is made good by a hedge, one that is only slow can be waited for.
+    // Hedging covers lost responses, so the timeout can be long enough for slow ones.
     long most = config.attemptTimeoutMax().toNanos();
     long least = hedged ? most : config.attemptTimeoutMin().toNanos();
     slot.attempts++;
@@ -235,7 +238,7 @@ public final class Pipeline {
     slot.silences += requests.isSilence(result, sentNanos, now) ? 1 : 0;
     slot.doubtful |= !(result instanceof ObjectResult.Refused);
     slot.full = result instanceof ObjectResult.Refused no && no.full() ? no.what() : "";
-    if (result instanceof ObjectResult.Stored) { // a lost answer says nothing of the store's pace
+    if (result instanceof ObjectResult.Stored) { // a lost response is not a latency sample
       latency.add(nowNanos - sentNanos);
     }
     if (isMoot(slot)) {
@@ -254,11 +257,11 @@ public final class Pipeline {
       }
       case ObjectResult.Refused refused ->
           resendIn(slot, requests.backoffNanos(slot.attempts + 4), now);
-      default -> readBack(slot, now, out); // 412, 500, silence: never a verdict
+      default -> readBack(slot, now, out); // 412, 500 or timeout: the outcome is unknown
     }
   }
 
-  /** What is under the key: an earlier attempt of ours, a seal, or nothing. */
+  /** Reads the slot's key to learn whether it holds our own write, a seal or nothing. */
   private void readBack(Slot slot, Now now, Effects out) {
     if (slot.readingBack) {
       return;
@@ -314,7 +317,7 @@ public final class Pipeline {
       oldest = inFlight.peekFirst();
     }
     if (!closed && oldest != null) {
-      hedge(oldest, now, out); // a new head of the line may be late already
+      hedge(oldest, now, out); // the new oldest slot may already be overdue
     }
   }
 
@@ -341,7 +344,8 @@ public final class Pipeline {
   }
 
   /**
-   * When to send a slot once more, if nothing is heard; {@link Long#MAX_VALUE}: nobody can tell.
+   * Returns when to hedge the slot, or {@link Long#MAX_VALUE} if hedging is off or there are too
+   * few latency samples.
    */
   private long lateAt(Slot slot) {
     long patience = latency.lateNanos();
@@ -349,14 +353,15 @@ public final class Pipeline {
       return Long.MAX_VALUE;
     }
     int unanswered = Math.min(Math.max(0, slot.open - 1), 10);
-    // A hedge then takes the place of a whole batch: it is for lost answers, not for slow ones.
+    // When the PUT budget is low, a hedge displaces a whole batch. Wait longer, to hedge only lost
+    // responses and not slow ones.
     int doublings = 2 * unanswered + (slot.rationed ? 1 : 0);
     return slot.lastSentNanos + Math.min(patience << doublings, HEDGE_MAX_NANOS);
   }
 
   /**
-   * Sends the head of the line once more when it takes longer than nearly all do, and again after
-   * four times as long: answers that were lost are not waited for.
+   * Resends the oldest slot when it takes longer than almost all writes, and again after four times
+   * as long. This avoids waiting for a timeout when a response is lost.
    */
   private void hedge(Slot slot, Now now, Effects out) {
     boolean due =

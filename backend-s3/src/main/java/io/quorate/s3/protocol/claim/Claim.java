@@ -16,27 +16,27 @@ import io.quorate.s3.protocol.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to take an epoch over: the segment is sealed first, so that its end stands fast, and
- * only then the root is replaced, on the ETag that was read before any of it. Whatever changed the
- * root meanwhile, a watermark above all, so defeats the claim.
+ * One takeover attempt. It first seals the open segment, which fixes its end. It then replaces the
+ * root, conditional on the ETag that was read before anything else. Any concurrent change to the
+ * root, in particular a new watermark, therefore makes the claim fail.
  *
  * <p>Rule: Seal before taking over. Rule: Replace the root that you read first.
  */
 public final class Claim implements SealVolley.Sealer, Replacement.Author {
 
-  /** Whoever wants to lead. */
+  /** Callbacks to the replica that is trying to become leader. */
   public interface Candidate {
-    /** The end is known, the root is being replaced. */
+    /** Called when the end of the old epoch is known and the root is about to be replaced. */
     void onCasing(Now now, Effects out);
 
     /**
-     * The new epoch is ours.
+     * Called when this replica has won the new epoch.
      *
-     * @param leaseMillis of the leader before: to be waited for
+     * @param leaseMillis the previous leader's lease, which must expire before the first write
      */
     void onWon(long leaseMillis, Now now, Effects out);
 
-    /** The root is another one: somebody lives, or was faster. */
+    /** Called when the root has changed: the leader is alive or another candidate was faster. */
     void onLost(String why, Now now, Effects out);
   }
 
@@ -53,8 +53,8 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
   private @Nullable Replacement replacement;
 
   /**
-   * A claim that rests on the root as the view shows it now. Everything that it reads must be read
-   * afterwards.
+   * Creates a claim based on the latest known root. Everything else that the claim depends on must
+   * be read after that root.
    */
   public Claim(Store store, S3Log log, Candidate candidate) {
     this.store = store;
@@ -68,12 +68,12 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
     this.volley = new SealVolley(store, basis, log, this);
   }
 
-  /** Whether the view still shows the root that this claim rests on. */
+  /** Returns true if this claim is active and its root is still the latest known. */
   public boolean stands() {
     return !ended && view.isCurrent(basis);
   }
 
-  /** Gives up; what was sent may still be executed, and then changes nothing. */
+  /** Abandons the claim. Requests already sent may still be executed, which is safe. */
   public void abandon() {
     ended = true;
     volley.stop();
@@ -84,9 +84,9 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
   }
 
   /**
-   * Goes on from the end of what was read: every slot before it is committed here.
+   * Continues once the log has been read to its end and all entries are committed locally.
    *
-   * @param sealed whether a seal was read at the next slot
+   * @param sealed whether a seal was read in the next slot
    */
   public void onEnd(boolean sealed, Now now, Effects out) {
     if (!stands()) {
@@ -106,7 +106,7 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
     }
   }
 
-  /** The root changed in sight of this replica. */
+  /** Fails the claim if another writer has changed the root. */
   public void onNewRoot(Now now, Effects out) {
     if (!ended && !view.isCurrent(basis) && !isMine()) {
       lose(now, out);
@@ -155,7 +155,7 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
 
   @Override
   public void onMismatch(String what, Now now, Effects out) {
-    // Below a watermark that has moved there may be anything; above it, nothing of the kind.
+    // If the watermark has moved, slots below it may hold anything. Otherwise this is corruption.
     reader.ask(
         (sentNanos, then, effects) -> {
           if (ended) {

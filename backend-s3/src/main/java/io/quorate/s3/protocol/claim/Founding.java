@@ -15,8 +15,8 @@ import io.quorate.s3.protocol.store.Site;
 import io.quorate.s3.protocol.store.Store;
 
 /**
- * The founding of a group below an empty prefix. All attempts carry the same bytes; whoever reads
- * back its own nonce is the founder.
+ * Bootstraps a group under an empty prefix. All attempts carry the same bytes. The replica whose
+ * root is stored becomes the first leader.
  */
 public final class Founding {
 
@@ -31,9 +31,9 @@ public final class Founding {
   private boolean ended;
 
   /**
-   * Draws the root of a new group.
+   * Generates the first root of a new group.
    *
-   * @param founded there is a root, this replica's or another's; the view shows it
+   * @param founded called once the view has a root, created by this or another replica
    */
   public Founding(Store store, Agenda.Action founded, Now now) {
     this.site = store.site();
@@ -52,7 +52,7 @@ public final class Founding {
             now.wallNanos());
   }
 
-  /** Makes an attempt. */
+  /** Sends one attempt to create the root. */
   public void send(Now now, Effects out) {
     attempts++;
     requests.attempt(

@@ -19,19 +19,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the end of a segment by closing it: seals are created at the next slots, as many as the
- * leader may have under way, and the lowest slot that holds a seal behind nothing but data is the
- * end. Every sealer finds the same one, since each key is written once.
+ * Finds the end of a segment by sealing it. It creates seals in the next slots, one more than the
+ * leader may have in flight. The end is the lowest slot that holds a seal and is preceded only by
+ * entries. Every replica finds the same end, because each key is written once.
  */
 final class SealVolley {
   private static final long CONFLICT_NANOS = 50_000_000;
 
-  /** Whoever seals. */
+  /** Receives the result of sealing. */
   interface Sealer {
-    /** The slot behind the last committed one holds a seal. */
+    /** Called when the slot after the last committed one holds a seal. */
     void onSealedEnd(Now now, Effects out);
 
-    /** Something else than the next entry or a seal was found. */
+    /** Called when a slot holds neither the next entry nor a seal. */
     void onMismatch(String what, Now now, Effects out);
   }
 
@@ -73,7 +73,7 @@ final class SealVolley {
     stopped = true;
   }
 
-  /** Seals from the next slot on. */
+  /** Sends a round of seals, starting at the first uncommitted slot. */
   void begin(Now now, Effects out) {
     targets.clear();
     long from = log.committed().slot() + 1;
@@ -158,12 +158,12 @@ final class SealVolley {
     }
   }
 
-  /** Takes what is known from the front. */
+  /** Processes the available results in slot order. */
   private void scan(Now now, Effects out) {
     while (!stopped) {
       Target next = targets.get(log.committed().slot() + 1);
       if (next == null) {
-        begin(now, out); // all data: the leader had more under way than we thought
+        begin(now, out); // only entries: the leader has written past this round of seals
         return;
       }
       Entry entry = next.data;

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: How an epoch begins: the founding of a group, and the take-over of a sealed epoch.
+ * Internal: Starts an epoch, by bootstrapping a group or by taking over from the previous leader.
  *
  * <p>Starting point: {@link io.quorate.s3.protocol.claim.Claim}.
  */

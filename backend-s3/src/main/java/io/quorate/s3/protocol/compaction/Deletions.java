@@ -9,9 +9,9 @@ import io.quorate.s3.protocol.store.Requests;
 import java.util.ArrayDeque;
 
 /**
- * Deletes keys, a few at a time. What is left when the epoch ends is left to the sweeper of another
- * one: a delete may be late by any time, since nothing is ever written again under its key that
- * anybody needs.
+ * Deletes keys with bounded concurrency. Keys that remain when the epoch ends are left to a later
+ * leader's sweeper. A delete may be delayed indefinitely, because its key never holds live data
+ * again.
  */
 final class Deletions {
   private static final int AT_ONCE = 8;
@@ -30,7 +30,7 @@ final class Deletions {
     next(now, out);
   }
 
-  /** Whether nothing is left to delete. */
+  /** Returns true if no delete is queued or in flight. */
   boolean idle() {
     return underWay == 0 && keys.isEmpty();
   }

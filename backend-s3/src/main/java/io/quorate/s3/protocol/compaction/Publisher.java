@@ -22,15 +22,15 @@ import io.quorate.s3.protocol.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader puts its snapshots into the bucket: parts, then the manifest, in a folder that is never
- * used twice; then the root, which moves the watermark; and only when that is known to have taken
- * place, what is below the watermark is deleted.
+ * Publishes the leader's snapshots to the bucket. It writes the parts and then the manifest under a
+ * unique prefix. It then replaces the root, which raises the watermark. Slots below the watermark
+ * are deleted only after that replacement is confirmed.
  *
  * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch.
  */
 public final class Publisher implements Replacement.Author {
 
-  /** One snapshot on its way. */
+  /** A snapshot upload in progress. */
   private static final class Upload {
     final SnapshotManifest manifest;
     final SnapshotPlace place;
@@ -57,7 +57,7 @@ public final class Publisher implements Replacement.Author {
   private @Nullable Root basis;
   private boolean stopped;
 
-  /** Publishes nothing yet. */
+  /** Creates an idle publisher for the given epoch. */
   public Publisher(Store store, long epoch) {
     this.store = store;
     this.site = store.site();
@@ -68,20 +68,20 @@ public final class Publisher implements Replacement.Author {
     this.sweeper = new Sweeper(site, view, requests, deletions);
   }
 
-  /** A complete snapshot is in the local store. */
+  /** Offers a complete local snapshot for publication. */
   public void offer(SnapshotRef snapshot, Effects out) {
     newest = snapshot;
     begin(out);
   }
 
-  /** Looks for objects that nothing refers to, when it is time. */
+  /** Sweeps unreferenced objects if a sweep is due. */
   public void tick(Now now, Effects out) {
     if (!stopped) {
       sweeper.tick(now, out);
     }
   }
 
-  /** The epoch is over. */
+  /** Stops all uploads and deletes at the end of the epoch. */
   public void stop() {
     stopped = true;
     upload = null;
@@ -130,7 +130,7 @@ public final class Publisher implements Replacement.Author {
         current.bytes.length - current.filled);
   }
 
-  /** Bytes of the local snapshot were read. */
+  /** Handles a chunk read from the local snapshot. */
   public void onChunk(Event.SnapshotChunk chunk, Now now, Effects out) {
     Upload current = upload;
     NodeId self = site.self();
@@ -138,7 +138,7 @@ public final class Publisher implements Replacement.Author {
         || !chunk.to().equals(self)
         || !chunk.snapshot().equals(current.manifest.snapshot())
         || chunk.offset() != current.manifest.offset(current.part) + current.filled) {
-      return; // for an upload that was given up
+      return; // belongs to an abandoned upload
     }
     int length = Math.min(chunk.bytes().length, current.bytes.length - current.filled);
     if (length == 0) {
@@ -231,7 +231,7 @@ public final class Publisher implements Replacement.Author {
 
   @Override
   public void onDefeated(Now now, Effects out) {
-    // Another epoch has begun; whoever watches the root ends this one.
+    // Another epoch has begun. The root watcher ends this one.
     replacement = null;
   }
 }

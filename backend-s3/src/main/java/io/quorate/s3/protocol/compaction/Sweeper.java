@@ -17,12 +17,11 @@ import io.quorate.s3.protocol.store.RootView;
 import io.quorate.s3.protocol.store.Site;
 
 /**
- * Finds what nothing refers to any more: orphans and seals beyond the end of an epoch, what earlier
- * deletes left below the watermark, and folders of snapshots that were given up. The only one who
- * lists, and the order of a list does not matter to it.
+ * Deletes unreferenced objects: orphans and seals beyond the end of an epoch, leftover entries
+ * below the watermark, and abandoned snapshots. It does not depend on the order of a listing.
  *
- * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch. So a seal
- * is deleted only beyond the recorded end of its epoch.
+ * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch. A seal is
+ * therefore deleted only beyond the recorded end of its epoch.
  */
 final class Sweeper {
   private static final int LOOKS_MAX = 100;
@@ -46,7 +45,7 @@ final class Sweeper {
     stopped = true;
   }
 
-  /** Sweeps when it is time; the first time one interval after the epoch began. */
+  /** Starts a sweep if one is due. The first is due one interval after the epoch begins. */
   void tick(Now now, Effects out) {
     long interval = site.config().snapshots().sweepInterval().toNanos();
     if (nextNanos == Long.MIN_VALUE) {
@@ -73,11 +72,13 @@ final class Sweeper {
         }
       }
       case ObjectKeys.Named.RootKey root -> {}
-      case null -> {} // not ours to judge
+      case null -> {} // leave unrecognized keys alone
     }
   }
 
-  /** Uploads under way are above the root's snapshot, so they are never taken for garbage. */
+  /**
+   * Returns true for garbage. An upload in progress is newer than the root's snapshot, so is kept.
+   */
   private boolean isUnreferenced(ObjectKeys.Named.SnapshotKey key) {
     Root root = view.known();
     SnapshotPlace newest = root.snapshot();
@@ -94,7 +95,7 @@ final class Sweeper {
     }
     Sealed sealed = root.endOf(at.epoch());
     if (sealed != null && at.slot() > sealed.end()) {
-      deletions.add(key, now, out); // an orphan, or a seal of a volley that went too far
+      deletions.add(key, now, out); // an orphan, or a surplus seal from a takeover
     } else if (at.slot() < root.truncateSlot() && (sealed == null || at.slot() < sealed.end())) {
       deleteIfData(key, root, at, now, out);
     }
@@ -123,7 +124,7 @@ final class Sweeper {
       return StoredObject.decode(key, root.group(), at.epoch(), at.slot(), object)
           instanceof StoredObject.Data;
     } catch (CorruptObject e) {
-      return false; // kept for people to look at
+      return false; // keep it for an operator to inspect
     }
   }
 }

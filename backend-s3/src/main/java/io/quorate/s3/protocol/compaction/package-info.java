@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Snapshots into the bucket, the watermark, and what may be deleted after it.
+ * Internal: Log compaction: publishes snapshots, raises the watermark and deletes obsolete objects.
  *
  * <p>Starting point: {@link io.quorate.s3.protocol.compaction.Publisher}.
  */

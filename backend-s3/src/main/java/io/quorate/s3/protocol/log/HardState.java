@@ -11,31 +11,31 @@ import io.quorate.core.log.Checksums;
 import java.util.UUID;
 
 /**
- * All that an S3 replica keeps on its own disk besides snapshots: the newest root that it has seen,
- * so that a bucket which was restored from a copy, or is another group's, is refused by name. A
- * replica may lose it and is still right.
+ * The identity of the latest root that a replica has seen. Apart from snapshots, this is all that
+ * an S3 replica stores locally. It lets the replica reject, with a specific error, a bucket that
+ * was restored from a copy or belongs to another group. Losing it does not affect correctness.
  *
  * <pre>
  * encoded: 1 byte format (1), 16 bytes group, 8 bytes version, 16 bytes nonce, 8 bytes epoch,
  *          4 bytes CRC32C
  * </pre>
  *
- * @param version 0 if none was seen
+ * @param version the root's version, or 0 if no root has been seen
  */
 public record HardState(UUID group, long version, UUID nonce, long epoch) {
   private static final byte FORMAT = 1;
   private static final int BYTES = 53;
 
-  /** What a replica has before it has seen a root. */
+  /** The state of a replica that has not seen a root. */
   public static final HardState NONE = new HardState(new UUID(0, 0), 0, new UUID(0, 0), 0);
 
-  /** The bytes of this record. */
+  /** Encodes this record. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter(BYTES).putByte(FORMAT);
     return out.putUuid(group).putLong(version).putUuid(nonce).putLong(epoch).putCrc32c().toBytes();
   }
 
-  /** Reads what {@link #encode} wrote; a record that is not whole halts the replica. */
+  /** Decodes the output of {@link #encode}. A corrupt record halts the replica. */
   public static HardState decode(byte[] bytes) {
     var in = new ByteReader<>(bytes, Errors.of("the hard state", InvariantViolation::new));
     Check.that(

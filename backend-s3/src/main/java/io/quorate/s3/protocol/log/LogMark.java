@@ -8,25 +8,25 @@ import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 
 /**
- * A place in the log, and all that the next entry needs to know of what is before it.
+ * A position in the log, with the state needed to append the next entry.
  *
- * @param slot last slot before the place
- * @param epoch of the entry there
- * @param hash H(slot)
- * @param nextIndex index of the next command
- * @param timeFloorNanos earliest consensus time of the next entry
+ * @param slot the last slot before this position
+ * @param epoch the epoch of the entry in that slot
+ * @param hash the chain hash H(slot)
+ * @param nextIndex the index of the next command
+ * @param timeFloorNanos the earliest consensus time of the next entry
  */
 public record LogMark(long slot, long epoch, ChainHash hash, long nextIndex, long timeFloorNanos) {
   /** The beginning of the log. */
   public static final LogMark START = new LogMark(0, 0, ChainHash.ROOT, 1, 0);
 
-  /** The place behind an entry. */
+  /** Returns the position after an entry. */
   public static LogMark behind(Entry entry) {
     return new LogMark(
         entry.slot(), entry.epoch(), entry.hash(), entry.lastIndex() + 1, entry.timeFloorNanos());
   }
 
-  /** The place behind a snapshot. */
+  /** Returns the position after a snapshot. */
   public static LogMark behind(SnapshotRef snapshot) {
     return new LogMark(
         snapshot.slot(),
@@ -36,14 +36,14 @@ public record LogMark(long slot, long epoch, ChainHash hash, long nextIndex, lon
         snapshot.timeFloorNanos());
   }
 
-  /** The same for a window. */
+  /** Returns this position as the base of an in-memory log tail. */
   public LogBase base() {
     return new LogBase(slot, epoch, hash);
   }
 
   /**
-   * Whether this entry may come next. Rule: Link by hash and epoch. An orphan of an ended epoch
-   * does neither once the next epoch has begun.
+   * Returns true if the entry is a valid next entry. Rule: Link by hash and epoch. Once the next
+   * epoch has begun, an orphan of an earlier epoch fails both checks.
    */
   public boolean linksTo(Entry entry) {
     return entry.slot() == slot + 1 && entry.epoch() >= epoch && entry.parentHash().equals(hash);

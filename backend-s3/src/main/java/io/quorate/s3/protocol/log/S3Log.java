@@ -10,12 +10,12 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 
 /**
- * The end of the log as far as this replica holds it. The log itself is in the bucket: an entry is
- * here from when it is proposed, pushed or pulled until it is applied, and a little longer for
- * followers that are pushed to.
+ * The in-memory tail of the log; the full log is in the bucket. An entry is kept from when it is
+ * proposed, pushed or pulled until it is applied, and a little longer so that it can be pushed to
+ * followers.
  *
- * <p>Invariants: applied ≤ committed ≤ head; all entries above applied are in the window; commit
- * never decreases, and what is committed never changes.
+ * <p>Invariants: applied ≤ committed ≤ head; all unapplied entries are in memory; the commit slot
+ * never decreases; committed entries never change.
  */
 public final class S3Log {
   private final LogTail tail;
@@ -25,21 +25,21 @@ public final class S3Log {
   private long unappliedBytes;
 
   /**
-   * The empty log.
+   * Creates an empty log.
    *
-   * @param windowBytes of applied entries to keep for followers, about
+   * @param windowBytes the approximate size of the applied entries to retain for followers
    */
   public S3Log(long windowBytes) {
     this.tail = new LogTail(LogMark.START.base(), windowBytes);
   }
 
-  /** Takes up the state that a snapshot was restored to. */
+  /** Initializes the log from a snapshot that the state machine has already restored. */
   public void restore(SnapshotRef snapshot) {
     reset(snapshot);
     applied = snapshot.slot();
   }
 
-  /** Goes on behind a snapshot, which replaces everything up to its slot. */
+  /** Discards all entries and continues after the given snapshot. */
   public void reset(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > committed.slot(),
@@ -52,27 +52,27 @@ public final class S3Log {
     unappliedBytes = 0;
   }
 
-  /** For the runtime. */
+  /** Returns a read-only view of the entries in memory. */
   public LogView view() {
     return tail;
   }
 
-  /** The end of the log. */
+  /** Returns the position after the last entry. */
   public LogMark head() {
     return head;
   }
 
-  /** The end of what is committed. */
+  /** Returns the position after the last committed entry. */
   public LogMark committed() {
     return committed;
   }
 
-  /** Last slot that the state machine has applied. */
+  /** Returns the last slot that the state machine has applied. */
   public long applied() {
     return applied;
   }
 
-  /** Bytes of entries that are not applied yet. */
+  /** Returns the total size of the unapplied entries. */
   public long unappliedBytes() {
     return unappliedBytes;
   }
@@ -85,7 +85,7 @@ public final class S3Log {
     head = LogMark.behind(entry);
   }
 
-  /** Everything up to {@code slot} is in the log for ever. */
+  /** Commits all entries up to and including {@code slot}. */
   public void commitTo(long slot, Effects out) {
     Check.that(
         slot >= committed.slot() && slot <= head.slot(),
@@ -104,7 +104,7 @@ public final class S3Log {
     }
   }
 
-  /** Adds an entry that was read from the bucket or pushed: it is committed. */
+  /** Appends and commits an entry that was read from the bucket or pushed by the leader. */
   public void appendCommitted(Entry entry, Effects out) {
     Check.that(
         head.slot() == committed.slot(),
@@ -115,7 +115,7 @@ public final class S3Log {
     commitTo(entry.slot(), out);
   }
 
-  /** Forgets what was proposed here and did not become part of the log. */
+  /** Discards the entries that this replica proposed but has not committed. */
   public void dropUncommitted() {
     if (head.slot() > committed.slot()) {
       unappliedBytes -= bytesOf(committed.slot() + 1, head.slot());
@@ -124,7 +124,7 @@ public final class S3Log {
     }
   }
 
-  /** The state machine has applied everything up to {@code slot}. */
+  /** Records that the state machine has applied all entries up to {@code slot}. */
   public void appliedTo(long slot) {
     Check.that(
         slot >= applied && slot <= committed.slot(),

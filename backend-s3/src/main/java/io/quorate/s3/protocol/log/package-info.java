@@ -1,8 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The end of the log as this replica holds it, and the little that it keeps on its own
- * disk.
+ * Internal: The in-memory tail of the log and the replica's local durable state.
  *
  * <p>Starting point: {@link io.quorate.s3.protocol.log.S3Log}.
  */

@@ -21,18 +21,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this replica registered in the bucket, and the {@link Roster} up to date. All registrations
- * are read together: by a leader at intervals, by others when it knows something else than they do.
- * Whoever finds its own missing writes it again; so a leader may delete that of a replica which it
- * has not heard for long, by its own clock, and be wrong.
+ * Keeps this replica registered in the bucket and the {@link Roster} up to date. A refresh reads
+ * all registrations. The leader refreshes periodically, and followers mainly when their roster
+ * differs from the leader's. A replica that finds its registration missing writes it again. It is
+ * therefore harmless if the leader, using its own clock, wrongly expires a live replica.
  */
 public final class Registry {
-  /** A follower that no leader tells anything looks so much less often than a leader. */
+  /** A follower's periodic refresh interval, as a multiple of the leader's. */
   private static final int FOLLOWERS_LESS_OFTEN = 10;
 
   private static final UUID NOBODY = new UUID(0, 0);
 
-  /** After so many failures of one request a replica goes on with those whom it knows. */
+  /** Failures of one request after which the replica proceeds with the members it already knows. */
   private static final int FAILURES_MAX = 3;
 
   private final Site site;
@@ -60,7 +60,7 @@ public final class Registry {
   private long deletedNanos;
   private long settledNanos = Long.MAX_VALUE;
 
-  /** Does nothing before the root is known. */
+  /** Creates a registry that is idle until the root is known. */
   public Registry(Site site, RootView view, Requests requests, Roster roster) {
     this.site = site;
     this.view = view;
@@ -73,7 +73,7 @@ public final class Registry {
     this.gapNanos = gapMinNanos;
   }
 
-  /** Registers as soon as the group is known, and looks who is there. */
+  /** Registers this replica and starts the first refresh, once the root is known. */
   public void begin(Now now, Effects out) {
     if (registers && !begun && view.root() != null) {
       begun = true;
@@ -85,19 +85,19 @@ public final class Registry {
   }
 
   /**
-   * Since when this replica knows where the others are, the leader among them: a newcomer that has
-   * not heard it cannot know that it is gone. {@link Long#MAX_VALUE}: it does not yet.
+   * Returns when the initial member discovery ended, or {@link Long#MAX_VALUE} if it has not. Until
+   * a new replica knows the leader's address, silence is no evidence that the leader has failed.
    */
   public long settledNanos() {
     return registers ? settledNanos : Long.MIN_VALUE / 2;
   }
 
-  /** Whether another replica is registered: it did not sign itself off. */
+  /** Returns true if the node is registered, which implies that it has not shut down cleanly. */
   public boolean knows(NodeId node) {
     return roster.entry(node) != null;
   }
 
-  /** Does what is due now and then. */
+  /** Runs periodic work: refreshes the roster and, on the leader, expires silent members. */
   public void pulse(boolean leading, Now now, Effects out) {
     leads = leading;
     if (!begun) {
@@ -116,12 +116,15 @@ public final class Registry {
     }
   }
 
-  /** Whether this replica sees to its registration itself. */
+  /** Returns true if this replica maintains its own registration. */
   public boolean registers() {
     return registers;
   }
 
-  /** Another replica was heard. Who looks for the leader may have come just now, or have moved. */
+  /**
+   * Records a message from a peer. A ping requests a refresh, because a replica that is looking for
+   * the leader may be new or have a new address.
+   */
   public void heard(NodeId from, S3Message message, Now now, Effects out) {
     if (begun) {
       boolean asks = message instanceof S3Message.Ping;
@@ -135,7 +138,7 @@ public final class Registry {
     }
   }
 
-  /** The leader tells which registrations it knows; 0: it does not. */
+  /** Requests a refresh if the leader's roster fingerprint differs. A value of 0 means unknown. */
   public void compare(long fingerprint, Now now, Effects out) {
     if (fingerprint == 0 || fingerprint == roster.fingerprint()) {
       leaderLags = false;
@@ -147,19 +150,19 @@ public final class Registry {
     }
   }
 
-  /** Whether the leader knows less than the bucket, of this replica perhaps. */
+  /** Returns true if the leader's roster seems out of date, so it may lack this replica. */
   public boolean leaderLags() {
     return leaderLags;
   }
 
-  /** The leader is not heard: this replica may have been forgotten. */
+  /** Requests a refresh when the leader is silent, because our registration may have expired. */
   public void missLeader(Now now, Effects out) {
     if (begun) {
       want(false, now, out);
     }
   }
 
-  /** Looks soon; less and less soon while the same reason brings nothing new. */
+  /** Requests a refresh, backing off while repeated refreshes find no change. */
   private void want(boolean news, Now now, Effects out) {
     wanted = true;
     gapNanos = news ? gapMinNanos : gapNanos;
@@ -183,7 +186,8 @@ public final class Registry {
   }
 
   /**
-   * Each request is repeated by itself until it is answered: of a hundred some may fail every time.
+   * Sends a request and retries it individually. Retrying the whole refresh might never succeed,
+   * because some of a hundred requests may fail each time.
    */
   private void ask(ObjectRequest request, Requests.Answer answer, Now now, Effects out) {
     awaited++;
@@ -280,7 +284,7 @@ public final class Registry {
     }
   }
 
-  /** Writes a registration if it still is as it was read; if not, the next look tells. */
+  /** Writes a registration if it is unchanged since it was read. A failure requests a refresh. */
   private void write(Registration wanting, @Nullable String etag, Now now, Effects out) {
     NodeId node = wanting.node();
     if (leaving || !writing.add(node)) {
@@ -298,7 +302,7 @@ public final class Registry {
           if (result instanceof ObjectResult.Stored stored) {
             writeFailures = 0;
             Entry written = new Entry(wanting, stored.etag());
-            found.put(node, written); // a list that is under way may be older
+            found.put(node, written); // a listing in flight may predate this write
             roster.put(written, then);
             roster.update(then, effects);
           } else {
@@ -325,7 +329,7 @@ public final class Registry {
         out);
   }
 
-  /** This replica ends in good order; if the store does not take that, the leader finds out. */
+  /** Deregisters on a clean shutdown. If that fails, the leader expires the registration later. */
   public void leave(long requestId, Now now, Effects out) {
     leaving = true;
     if (!begun) {

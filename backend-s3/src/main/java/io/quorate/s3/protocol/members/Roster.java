@@ -20,13 +20,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members as one replica knows them: those that registered, and those of its configuration as
- * long as they may be of a release that does not. A replica without an address has those of its
- * configuration, and nobody else.
+ * One replica's view of the membership. It contains the registered replicas, plus the configured
+ * ones for as long as they might be running an older release that does not register. A replica
+ * without an address knows only the configured members.
  */
 public final class Roster {
 
-  /** A registration as the store has it. */
+  /** A stored registration and its ETag. */
   record Entry(Registration registration, String etag) {}
 
   private final Site site;
@@ -45,7 +45,7 @@ public final class Roster {
   private long updatedNanos;
   private long fingerprint;
 
-  /** Nobody but those of the configuration is known. */
+  /** Creates a roster that contains only the configured members. */
   public Roster(Site site, RootView view) {
     this.site = site;
     this.view = view;
@@ -55,20 +55,17 @@ public final class Roster {
     this.others = site.members().stream().filter(node -> !node.equals(site.self())).toList();
   }
 
-  /** All other members, ascending. */
+  /** Returns the other members in ascending order. */
   public List<NodeId> others() {
     return others;
   }
 
-  /** Whether this is another member. */
+  /** Returns true if the node is a member other than this replica. */
   public boolean has(NodeId node) {
     return others.contains(node);
   }
 
-  /**
-   * How many members come before this one when the leader is gone; the leader itself does not
-   * count.
-   */
+  /** Returns how many members precede this one in takeover order, excluding the leader. */
   public int rank(@Nullable NodeId leader) {
     int rank = 0;
     for (NodeId other : others) {
@@ -79,17 +76,17 @@ public final class Roster {
     return rank;
   }
 
-  /** Stands for all registrations, to find out whether another replica knows the same; 0: none. */
+  /** Returns a hash of all registrations for comparing rosters, or 0 if none has been seen. */
   public long fingerprint() {
     return fingerprint;
   }
 
-  /** Another replica was heard; whether for the first time. */
+  /** Records contact with a peer and returns true if it is the first. */
   boolean heard(NodeId node, Now now) {
     return heard.put(node, now.monotonicNanos()) == null;
   }
 
-  /** A member tells whether it registers. */
+  /** Records whether a member registers itself. */
   void note(NodeId node, boolean registers) {
     if (registers) {
       older.remove(node);
@@ -102,7 +99,7 @@ public final class Roster {
     return registered.get(node);
   }
 
-  /** All registrations were read; whether that is news. */
+  /** Applies the result of a full refresh and returns true if anything changed. */
   boolean take(Map<NodeId, Entry> found, Now now) {
     if (found.equals(registered)) {
       return false;
@@ -118,7 +115,7 @@ public final class Roster {
     return true;
   }
 
-  /** A registration was read or written, which is a sign of life. */
+  /** Stores a new or changed registration, which also counts as contact with its node. */
   void put(Entry entry, Now now) {
     NodeId node = entry.registration().node();
     registered.put(node, entry);
@@ -127,13 +124,13 @@ public final class Roster {
     sum();
   }
 
-  /** A registration is no longer there. */
+  /** Removes a registration that is no longer in the bucket. */
   void remove(NodeId node) {
     Entry before = registered.remove(node);
     heard.remove(node);
     older.remove(node);
     if (before != null && before.registration().own()) {
-      gone.add(node); // it would register again
+      gone.add(node); // it will register again if it is alive
     }
     sum();
   }
@@ -151,8 +148,8 @@ public final class Roster {
   }
 
   /**
-   * Registered members that were not heard for long. Counts only while this replica is awake, and
-   * from the beginning of an epoch on.
+   * Returns the registered members that have been silent long enough to expire. The timer restarts
+   * with each epoch and after this replica has been paused.
    */
   List<NodeId> silent(Now now) {
     List<NodeId> silent = new ArrayList<>();
@@ -165,7 +162,9 @@ public final class Roster {
     return silent;
   }
 
-  /** Whether a registered member has not been heard for a while, which it had been before. */
+  /**
+   * Returns true if a registered member has reached the failure timeout since {@code beforeNanos}.
+   */
   boolean fellSilent(long beforeNanos, Now now) {
     for (NodeId node : registered.keySet()) {
       long silentAt = Math.max(sinceNanos, heard.getOrDefault(node, sinceNanos)) + silenceNanos;
@@ -176,14 +175,14 @@ public final class Roster {
     return false;
   }
 
-  /** Members of the configuration that run an earlier release, and have no registration yet. */
+  /** Returns the configured members that run an older release and have no registration yet. */
   List<NodeId> unregistered() {
     return older.stream()
         .filter(node -> site.members().contains(node) && !registered.containsKey(node))
         .toList();
   }
 
-  /** Draws the conclusions from what is known, and tells the runtime if they are new. */
+  /** Recomputes the membership and notifies the runtime if it has changed. */
   void update(Now now, Effects out) {
     Root root = view.root();
     long nowNanos = now.monotonicNanos();
@@ -213,7 +212,10 @@ public final class Roster {
     }
   }
 
-  /** If the leader is of an earlier release, nobody registers others on their behalf. */
+  /**
+   * Returns true if the leader is registered or is this replica. A leader on an older release does
+   * not register other members on their behalf.
+   */
   private boolean isRegistered(@Nullable Root root) {
     return root != null
         && (root.leader().node().equals(site.self())

@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Who belongs to the group: whoever reaches the bucket registers there, and is forgotten
- * when it is gone. Decides who talks to whom, and nothing about safety.
+ * Internal: Group membership. A replica joins by registering in the bucket and is removed after it
+ * stops. Membership determines which replicas communicate and does not affect safety.
  *
- * <p>Starting points: {@link io.quorate.s3.protocol.members.Roster} is what one replica knows,
- * {@link io.quorate.s3.protocol.members.Registry} keeps it and the bucket up to date.
+ * <p>Starting points: {@link io.quorate.s3.protocol.members.Roster} is one replica's view, and
+ * {@link io.quorate.s3.protocol.members.Registry} synchronizes it with the bucket.
  */
 @NullMarked
 package io.quorate.s3.protocol.members;

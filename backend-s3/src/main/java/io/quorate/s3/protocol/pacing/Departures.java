@@ -5,10 +5,11 @@ package io.quorate.s3.protocol.pacing;
 import io.quorate.s3.S3Config;
 
 /**
- * Decides when a leader's next batch leaves: once the window has room, a token is there, and the
- * batch is full, or those who were just answered are back ({@link Returns}) and nothing is on its
- * way, or the linger since the last departure is over. So the first command after a pause leaves at
- * once, and a lone client that waits for each answer never lingers.
+ * Decides when the leader sends its next batch. Every batch needs space in the window and a rate
+ * limit token. A batch that is not full also waits for recently answered callers to submit again
+ * ({@link Returns}) and, if a slot is in flight, until the linger time has passed since the last
+ * batch. The first command after a pause is therefore sent immediately, and a single synchronous
+ * client never lingers.
  */
 public final class Departures {
   private final long bytesInFlightMax;
@@ -19,7 +20,7 @@ public final class Departures {
   private boolean anyLeft;
   private long leftAt;
 
-  /** Nothing has left, and nothing holds it back. */
+  /** Creates an instance that allows the first batch immediately. */
   public Departures(S3Config.Append config) {
     this.bytesInFlightMax = config.putBytesInFlightMax();
     this.window = new Window(config.putsInFlightMax());
@@ -29,12 +30,13 @@ public final class Departures {
   }
 
   /**
-   * When a batch may leave, if nothing else happens: at {@code now} or before: at once; {@link
-   * Long#MAX_VALUE}: not before something on its way has ended.
+   * Returns the earliest time at which a batch may be sent, given the current state. A value at or
+   * before {@code now} means immediately. {@link Long#MAX_VALUE} means that an in-flight slot must
+   * complete first.
    *
-   * @param full whether the batch holds as much as it may
-   * @param inFlight slots on their way
-   * @param bytesInFlight bytes of these
+   * @param full whether the batch has reached its size limit
+   * @param inFlight the number of in-flight slots
+   * @param bytesInFlight the total size of the in-flight slots
    */
   public long nextAt(boolean full, int inFlight, long bytesInFlight, long now) {
     if (inFlight >= window.size() || (inFlight > 0 && bytesInFlight >= bytesInFlightMax)) {
@@ -52,17 +54,17 @@ public final class Departures {
     return one - other > 0 ? one : other;
   }
 
-  /** So many commands wait for the next batch. */
+  /** Records the number of commands waiting for the next batch. */
   public void gathered(int commands) {
     returns.gathered(commands);
   }
 
-  /** Whether PUTs have been leaving faster than the budget allows for long. */
+  /** Returns true if recent PUTs have exceeded the sustainable rate and the budget is low. */
   public boolean isRationed(long now) {
     return tokens.isLow(now);
   }
 
-  /** A batch left. */
+  /** Records that a batch was sent. */
   public void left(long now) {
     tokens.take(now);
     returns.left();
@@ -70,31 +72,31 @@ public final class Departures {
     leftAt = now;
   }
 
-  /** A PUT that is not a batch's first attempt left; it costs as much as one. */
+  /** Records a retry or hedge, which costs one token like any other PUT. */
   public void repeated(long now) {
     tokens.take(now);
   }
 
-  /** A slot was stored. */
+  /** Records that a slot was stored. */
   public void stored() {
     window.stored();
     linger.shrink();
   }
 
-  /** A slot and all before it are stored: who called for it is about to be answered. */
+  /** Records that a slot is committed, so its callers are about to get their results. */
   public void committed(long slot, int commands, long now) {
     returns.stored(slot, commands, now);
   }
 
-  /** All slots up to this one were applied, and their callers answered. */
+  /** Records that all slots up to {@code slot} are applied and their callers have their results. */
   public void applied(long slot, long now) {
     returns.applied(slot, now);
   }
 
   /**
-   * The store asked for less load.
+   * Slows down after the store has throttled a request.
    *
-   * @param sentAt when the request that it did not like had been sent
+   * @param sentAt when the throttled request was sent
    */
   public void throttled(long sentAt, long now) {
     if (window.throttled(sentAt, now)) {
@@ -102,12 +104,12 @@ public final class Departures {
     }
   }
 
-  /** How many slots may be on their way now. */
+  /** Returns the current limit on in-flight slots. */
   public int window() {
     return window.size();
   }
 
-  /** How long a batch gathers commands while another is on its way, now. */
+  /** Returns how long a batch currently collects commands while another is in flight. */
   public long lingerNanos() {
     return linger.nanos();
   }

@@ -4,18 +4,14 @@ package io.quorate.s3.protocol.pacing;
 
 import java.util.Arrays;
 
-/**
- * How long requests take, from the last {@value #SAMPLES} of one kind. What was given up counts
- * with the time for which it was awaited; otherwise nothing would be learnt of a store that became
- * slower than all patience.
- */
+/** Estimates request latency from the last {@value #SAMPLES} samples of one request type. */
 public final class LatencyEstimate {
   private static final int SAMPLES = 256;
 
-  /** Below this many, a tail cannot be told from a mean. */
+  /** Minimum number of samples needed to estimate tail latency. */
   private static final int ENOUGH = 20;
 
-  /** A tail moves slowly: it is looked for anew after this many samples. */
+  /** Number of samples between recomputations. Tail latency changes slowly. */
   private static final int REFRESH = 16;
 
   private static final int PATIENCE = 4;
@@ -26,29 +22,29 @@ public final class LatencyEstimate {
   private long late;
   private long p99;
 
-  /** A request took this long. */
+  /** Adds a latency sample. */
   public void add(long nanos) {
     samples[(int) (count % SAMPLES)] = nanos;
     count++;
   }
 
   /**
-   * After how long a request is late: beyond what 97 of 100 take, and twice what most take, since
-   * where all take about the same a little more means nothing. {@link Long#MAX_VALUE} while
-   * unknown. To repeat what is late so costs three to five PUTs in a hundred.
+   * Returns the hedging threshold, or {@link Long#MAX_VALUE} if there are too few samples. It is
+   * the larger of p97 and twice the median, because slightly exceeding p97 means little when
+   * latencies are uniform. Hedging at this threshold adds 3 to 5% more PUTs.
    */
   public long lateNanos() {
     compute();
     return late;
   }
 
-  /** What 99 of 100 requests stay below; {@link Long#MAX_VALUE} while unknown. */
+  /** Returns the p99 latency, or {@link Long#MAX_VALUE} if there are too few samples. */
   public long p99Nanos() {
     compute();
     return p99;
   }
 
-  /** How long to wait for an answer: four times the slowest of usual ones, within bounds. */
+  /** Returns a request timeout of four times the p99 latency, clamped to the given bounds. */
   public long timeoutNanos(long minNanos, long maxNanos) {
     long slow = p99Nanos();
     if (slow == Long.MAX_VALUE) {

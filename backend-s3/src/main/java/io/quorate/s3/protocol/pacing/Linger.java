@@ -3,35 +3,35 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * How long a batch gathers commands while another is on its way: doubled when the store asks for
- * less load, then brought back step by step.
+ * The time for which a batch collects commands while another is in flight. It doubles when the
+ * store throttles and then decreases gradually.
  */
 public final class Linger {
-  /** What a linger of zero becomes when it must grow. */
+  /** The smallest step, which lets a linger time of zero grow. */
   private static final long LEAST_NANOS = 1_000_000L;
 
   private final long baseNanos;
   private final long maxNanos;
   private long nanos;
 
-  /** A linger as short as it may be. */
+  /** Creates a linger time that starts at {@code baseNanos}. */
   public Linger(long baseNanos, long maxNanos) {
     this.baseNanos = baseNanos;
     this.maxNanos = maxNanos;
     this.nanos = baseNanos;
   }
 
-  /** The linger now. */
+  /** Returns the current linger time. */
   public long nanos() {
     return nanos;
   }
 
-  /** The store asked for less load. */
+  /** Doubles the linger time, up to the maximum, after the store has throttled a request. */
   public void grow() {
     nanos = Math.min(maxNanos, Math.max(LEAST_NANOS, 2 * nanos));
   }
 
-  /** A slot was stored: one step of a sixteenth of what there is to lose. */
+  /** Removes a sixteenth of the excess over the base, at least 1 ms, after a successful write. */
   public void shrink() {
     long excess = nanos - baseNanos;
     nanos -= excess < LEAST_NANOS ? excess : Math.max(LEAST_NANOS, excess / 16);

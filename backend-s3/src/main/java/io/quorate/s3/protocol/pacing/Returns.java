@@ -3,19 +3,19 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * Expects those back who were just answered. Callers that wait for each answer call again together,
- * within moments: a batch that leaves before they are all there parts them for good, and each half
- * then waits for the PUT of the other one, too.
+ * Delays a batch until recently answered callers have submitted their next commands. Synchronous
+ * callers submit again at almost the same time. A batch sent before all have done so splits them
+ * permanently into two groups, each of which also waits for the other's PUT.
  *
- * <p>They are there once as many calls have come as were answered. Since some may not call again,
- * the wait also ends once the answers have left and as much time has passed again, and never later
- * than after {@value #EACH_NANOS} ns for each of them and a millisecond.
+ * <p>The wait ends when as many calls have arrived as were answered. Some callers may not submit
+ * again, so it also ends at about twice the time it took to deliver the results. It never exceeds
+ * one millisecond plus {@value #EACH_NANOS} ns per caller.
  */
 final class Returns {
-  /** What an answer and the next call cost on a slow machine. */
+  /** Time to process one result and the next call on a slow machine. */
   private static final long EACH_NANOS = 20_000;
 
-  /** What the way there and back takes. */
+  /** Assumed round-trip time to a caller. */
   private static final long WAY_NANOS = 1_000_000;
 
   private final long mostNanos;
@@ -27,15 +27,15 @@ final class Returns {
   private long sinceNanos;
   private long untilNanos;
 
-  /** Nobody is expected, and nobody ever for longer than this. */
+  /** Creates an instance that never waits longer than {@code mostNanos}. */
   Returns(long mostNanos) {
     this.mostNanos = mostNanos;
   }
 
-  /** The callers of this slot get their answers as soon as it is applied. */
+  /** Starts waiting for this slot's callers, which get their results once it is applied. */
   void stored(long storedSlot, int commands, long now) {
     if (commands < 2) {
-      return; // whoever is alone has nobody to wait for
+      return; // a single caller has no others to wait for
     }
     missing = commands + (backAt(now) == now ? 0 : missing);
     long until = now + Math.min(mostNanos, WAY_NANOS + commands * EACH_NANOS);
@@ -46,7 +46,7 @@ final class Returns {
     sinceNanos = now;
   }
 
-  /** All slots up to this one were applied. */
+  /** Records that all slots up to {@code appliedSlot} are applied. */
   void applied(long appliedSlot, long now) {
     if (answering && appliedSlot >= slot) {
       answering = false;
@@ -55,19 +55,19 @@ final class Returns {
     }
   }
 
-  /** So many calls wait for the next batch. */
+  /** Records the number of commands waiting for the next batch. */
   void gathered(int commands) {
     missing = Math.max(0, missing - Math.max(0, commands - waiting));
     waiting = commands;
     expected &= missing > 0;
   }
 
-  /** Those that waited are on their way. */
+  /** Records that the waiting commands were sent. */
   void left() {
     waiting = 0;
   }
 
-  /** When all are back that were expected; {@code now} if nobody is. */
+  /** Returns when the wait ends, or {@code now} if no caller is expected. */
   long backAt(long now) {
     return expected && untilNanos - now > 0 ? untilNanos : now;
   }

@@ -3,8 +3,8 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * Keeps the number of PUTs, and so the bill, within what was agreed: a bucket of tokens that fills
- * steadily. It is kept as the instant at which it would be full again.
+ * A token bucket that limits the PUT rate, and therefore the cost. Its state is the time at which
+ * it will be full again.
  */
 public final class TokenBucket {
   private static final long SECOND = 1_000_000_000L;
@@ -14,27 +14,27 @@ public final class TokenBucket {
   private long fullAt = Long.MIN_VALUE;
 
   /**
-   * A full bucket.
+   * Creates a full bucket.
    *
-   * @param perSecond tokens that come each second; 0: no limit
-   * @param burst tokens that it holds
+   * @param perSecond tokens added per second, or 0 for no limit
+   * @param burst the capacity in tokens
    */
   public TokenBucket(int perSecond, int burst) {
     this.intervalNanos = perSecond == 0 ? 0 : SECOND / perSecond;
     this.slackNanos = intervalNanos * (burst - 1);
   }
 
-  /** When the next token is there: at {@code now} or before, if one is there already. */
+  /** Returns when a token is available, which is at or before {@code now} if one already is. */
   public long nextAt(long now) {
     return fullAt == Long.MIN_VALUE || intervalNanos == 0 ? now : fullAt - slackNanos;
   }
 
-  /** Whether, beside the one taken last, more than half of its tokens are gone. */
+  /** Returns true if more than half of the tokens are used, not counting the last one taken. */
   boolean isLow(long now) {
     return fullAt != Long.MIN_VALUE && fullAt - now > intervalNanos + slackNanos / 2;
   }
 
-  /** Takes a token; more than there are may be taken, which the next one then waits for. */
+  /** Takes a token. The bucket may be overdrawn, which delays the next token. */
   public void take(long now) {
     if (fullAt == Long.MIN_VALUE || fullAt - now < 0) {
       fullAt = now;

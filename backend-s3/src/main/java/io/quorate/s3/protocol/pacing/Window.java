@@ -3,8 +3,8 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * How many slots may be on their way: halved when the store asks for less load, one more after each
- * whole window that went well.
+ * The limit on in-flight slots. It halves when the store throttles and grows by one after each full
+ * window of successful writes.
  */
 public final class Window {
   private final int max;
@@ -12,23 +12,23 @@ public final class Window {
   private int storedSince;
   private long cutAt = Long.MIN_VALUE;
 
-  /** A window as wide as it may be. */
+  /** Creates a window of the maximum size. */
   public Window(int max) {
     this.max = max;
     this.size = max;
   }
 
-  /** How many slots may be on their way now. */
+  /** Returns the current limit on in-flight slots. */
   public int size() {
     return size;
   }
 
-  /** Whether the window is narrower than it may be. */
+  /** Returns true if the window is below its maximum size. */
   public boolean narrowed() {
     return size < max;
   }
 
-  /** A slot was stored. */
+  /** Records that a slot was stored. */
   public void stored() {
     storedSince++;
     if (size < max && storedSince >= size) {
@@ -38,11 +38,11 @@ public final class Window {
   }
 
   /**
-   * The store asked for less load. Of the requests that were on their way together only the first
-   * one counts.
+   * Halves the window after a throttled request. Requests that were in flight together cause only
+   * one reduction.
    *
-   * @param sentAt when that request had been sent
-   * @return whether the window was cut
+   * @param sentAt when the throttled request was sent
+   * @return true if the window was reduced
    */
   public boolean throttled(long sentAt, long now) {
     if (cutAt != Long.MIN_VALUE && sentAt - cutAt < 0) {

@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads of a follower: one question to the leader at a time, for all reads that
- * arrived before it was asked. A repeated question gets a new number, so that only an answer to it,
- * begun after those reads, counts.
+ * Linearizable reads on a follower. One ReadIndex request is outstanding at a time and covers all
+ * reads that arrived before it was sent. A retry gets a new ID, so that a reply counts only if its
+ * request was sent after those reads arrived.
  */
 public final class ForwardedReads {
 
@@ -31,11 +31,11 @@ public final class ForwardedReads {
   private long repeatAtNanos = Long.MAX_VALUE;
 
   /**
-   * No reads.
+   * Creates an instance with no pending reads.
    *
-   * @param patienceNanos after which a read is refused
-   * @param repeatNanos after which a question is repeated
-   * @param firstRequestId drawn, so that answers to an earlier process match nothing
+   * @param patienceNanos the timeout after which a read is rejected
+   * @param repeatNanos the retry interval for ReadIndex requests
+   * @param firstRequestId a random ID, so that replies to an earlier process do not match
    */
   public ForwardedReads(long patienceNanos, long repeatNanos, long firstRequestId) {
     this.patienceNanos = patienceNanos;
@@ -43,7 +43,7 @@ public final class ForwardedReads {
     this.requestId = firstRequestId;
   }
 
-  /** Reads to be confirmed by the leader. */
+  /** Queues a read for confirmation by the leader. */
   public void add(long readId, NodeId leader, long epoch, Now now, Effects out) {
     queued.add(new Waiting(readId, now.monotonicNanos() + patienceNanos));
     if (asked.isEmpty()) {
@@ -63,7 +63,7 @@ public final class ForwardedReads {
     out.send(new Outgoing(leader, new S3Message.ReadIndex(epoch, requestId)));
   }
 
-  /** Answers the reads of the question under way. */
+  /** Completes the reads covered by the outstanding request. */
   public void onReply(NodeId from, S3Message.ReadIndexReply reply, Now now, Effects out) {
     if (asked.isEmpty() || reply.requestId() != requestId) {
       out.trace(new Trace.Ignored(from, reply.name(), "the question was repeated or given up"));
@@ -78,7 +78,7 @@ public final class ForwardedReads {
     }
   }
 
-  /** Repeats the question when it is due, and refuses reads that waited too long. */
+  /** Retries the request if due, and rejects reads that have timed out. */
   public void tick(@Nullable NodeId leader, long epoch, Now now, Effects out) {
     refuseLate(asked, now, out);
     refuseLate(queued, now, out);
@@ -99,7 +99,7 @@ public final class ForwardedReads {
     reads.subList(0, late).clear();
   }
 
-  /** Refuses everything: this replica leads itself now. */
+  /** Rejects all pending reads when this replica becomes the leader. */
   public void refuseAll(Refusal why, Effects out) {
     for (List<Waiting> reads : List.of(asked, queued)) {
       for (Waiting read : reads) {

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads of bounded staleness at a follower: served from what is here if the end of the log was read
- * from the bucket recently enough, else once it has been.
+ * Bounded-staleness reads on a follower. A read is served locally if the log in the bucket was read
+ * to its end recently enough. Otherwise it waits until that has been done again.
  */
 public final class FreshReads {
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -23,18 +23,18 @@ public final class FreshReads {
   private long freshNanos = NEVER;
 
   /**
-   * No reads.
+   * Creates an instance with no pending reads.
    *
-   * @param patienceNanos after which a read is refused
+   * @param patienceNanos the timeout after which a read is rejected
    */
   public FreshReads(long patienceNanos) {
     this.patienceNanos = patienceNanos;
   }
 
   /**
-   * Serves a read, or keeps it.
+   * Serves or queues a read.
    *
-   * @return whether it waits for the end of the log to be read
+   * @return true if the read must wait until the log has been read to its end
    */
   public boolean add(long readId, long maxAgeNanos, long slot, Now now, Effects out) {
     long left = maxAgeNanos - (now.monotonicNanos() - freshNanos);
@@ -46,7 +46,9 @@ public final class FreshReads {
     return true;
   }
 
-  /** This replica had all that was acknowledged before {@code sentNanos}. */
+  /**
+   * Completes pending reads, now that all entries acknowledged before {@code sentNanos} are local.
+   */
   public void onEnd(long sentNanos, long slot, Now now, Effects out) {
     freshNanos = Math.max(freshNanos, sentNanos);
     long age = now.monotonicNanos() - freshNanos;
@@ -64,7 +66,7 @@ public final class FreshReads {
     waiting.clear();
   }
 
-  /** Refuses reads that waited too long. */
+  /** Rejects reads that have timed out. */
   public void tick(Now now, Effects out) {
     int late = 0;
     while (late < waiting.size() && waiting.get(late).untilNanos <= now.monotonicNanos()) {
@@ -76,12 +78,12 @@ public final class FreshReads {
     waiting.subList(0, late).clear();
   }
 
-  /** Whether reads wait. */
+  /** Returns true if any read is pending. */
   public boolean any() {
     return !waiting.isEmpty();
   }
 
-  /** Refuses everything: this replica leads itself now. */
+  /** Rejects all pending reads when this replica becomes the leader. */
   public void refuseAll(Refusal why, Effects out) {
     for (Waiting read : waiting) {
       out.rejectRead(read.readId, why);

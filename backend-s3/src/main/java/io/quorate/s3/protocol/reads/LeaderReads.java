@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's reads: each waits for a read of the root that was sent after it arrived, which all
- * that wait share; or for nothing, while a lease holds.
+ * Reads on the leader. Each read waits for a GET of the root that was sent after the read arrived;
+ * concurrent reads share one GET. Lease reads skip this check while the lease is valid.
  *
  * <p>Rule: Check the root after a read has come. Rule: Wait for what was sent before a read. Rule:
  * Count a lease from the first sending.
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderReads {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  /** A read of this replica, or a question of another one. */
+  /** A local read, or a ReadIndex request from a follower. */
   private record Waiting(@Nullable NodeId asker, long id, long slot, long order) {}
 
   private final Site site;
@@ -43,11 +43,12 @@ public final class LeaderReads {
   private boolean ended;
 
   /**
-   * The reads of one epoch.
+   * Creates the read handler for one epoch.
    *
-   * @param leaseNanos what the root grants; 0: no leases
-   * @param sentSlot last slot that somebody may already have read from the store
-   * @param oldestSentNanos when the oldest slot on its way first left; {@link Long#MAX_VALUE}: none
+   * @param leaseNanos the lease granted by the root, or 0 if leases are disabled
+   * @param sentSlot the last slot that another replica may already have read from the store
+   * @param oldestSentNanos when the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE}
+   *     if there is none
    */
   public LeaderReads(
       Site site,
@@ -66,17 +67,17 @@ public final class LeaderReads {
     this.oldestSentNanos = oldestSentNanos;
   }
 
-  /** This replica led at some instant after {@code sentNanos}. */
+  /** Records that this replica was the leader at some instant after {@code sentNanos}. */
   public void proved(long sentNanos) {
     provedNanos = Math.max(provedNanos, sentNanos);
   }
 
-  /** When the last proof of leadership had been sent. */
+  /** Returns the send time of the latest request that confirmed leadership. */
   public long provedNanos() {
     return provedNanos;
   }
 
-  /** A read of this replica. */
+  /** Handles a local read. */
   public void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
     long age = now.monotonicNanos() - provedNanos;
     boolean atOnce =
@@ -96,7 +97,7 @@ public final class LeaderReads {
     }
   }
 
-  /** Whether nobody else can lead by now, if clocks run at nearly the same rate. */
+  /** Returns true if no other replica can be leading yet, assuming bounded clock drift. */
   private boolean holdsLease(Now now) {
     return leaseNanos > 0 && now.monotonicNanos() - provedNanos < leaseNanos;
   }
@@ -111,7 +112,8 @@ public final class LeaderReads {
   }
 
   /**
-   * Whether a slot has been on its way for so long that it may have been shown before the bound.
+   * Returns true if a slot has been in flight for at least the staleness bound, so that another
+   * replica may have exposed it that long ago.
    */
   private boolean isOlderThanBound(ReadConsistency consistency, Now now) {
     long oldest = oldestSentNanos.getAsLong();
@@ -120,7 +122,7 @@ public final class LeaderReads {
         && now.monotonicNanos() - oldest >= bounded.maxStaleness().toNanos();
   }
 
-  /** The question of another replica. */
+  /** Handles a follower's ReadIndex request. */
   public void onReadIndex(NodeId from, S3Message.ReadIndex question, Now now, Effects out) {
     long slot = barrierSlot(ReadConsistency.LINEARIZABLE, now);
     await(new Waiting(from, question.requestId(), slot, orders++), now, out);
@@ -130,7 +132,7 @@ public final class LeaderReads {
     waiting.add(read);
     reader.ask(
         (sentNanos, then, effects) -> {
-          // Whoever found another epoch in the root has ended these reads before.
+          // If the root has a later epoch, the root watcher has already ended these reads.
           if (!ended && waiting.remove(read)) {
             proved(sentNanos);
             serve(read, effects);
@@ -149,14 +151,14 @@ public final class LeaderReads {
     }
   }
 
-  /** Refuses what waits; others will ask again elsewhere. Proofs count no more. */
+  /** Rejects pending reads and discards the proof of leadership. Followers will retry elsewhere. */
   public void end(Refusal why, Effects out) {
     ended = true;
     provedNanos = NEVER;
     refuseAll(why, out);
   }
 
-  /** Refuses what waits. */
+  /** Rejects pending local reads and drops pending ReadIndex requests. */
   public void refuseAll(Refusal why, Effects out) {
     for (Waiting read : waiting) {
       if (read.asker == null) {

@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Reads that see every acknowledged command, without a write to the bucket.
+ * Internal: Reads that see every acknowledged command without writing to the bucket.
  *
- * <p>Starting points: {@link io.quorate.s3.protocol.reads.LeaderReads} on the leader, {@link
- * io.quorate.s3.protocol.reads.ForwardedReads} elsewhere.
+ * <p>Starting points: {@link io.quorate.s3.protocol.reads.LeaderReads} on the leader and {@link
+ * io.quorate.s3.protocol.reads.ForwardedReads} on followers.
  */
 @NullMarked
 package io.quorate.s3.protocol.reads;

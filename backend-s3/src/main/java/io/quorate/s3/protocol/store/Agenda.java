@@ -7,14 +7,12 @@ import io.quorate.core.protocol.Now;
 import java.util.Comparator;
 import java.util.TreeMap;
 
-/**
- * What is due later. Nothing is ever taken off: an action asks first whether it is still wanted.
- */
+/** A timer queue. Actions cannot be cancelled, so each must check whether it is still needed. */
 public final class Agenda {
 
-  /** Something to do at its time. */
+  /** A scheduled action or callback. */
   public interface Action {
-    /** Does it, or finds that it is not wanted any more. */
+    /** Runs the action if it is still needed. */
     void run(Now now, Effects out);
   }
 
@@ -24,12 +22,12 @@ public final class Agenda {
       new TreeMap<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::order));
   private long orders;
 
-  /** Notes an action. */
+  /** Schedules an action for the given time. */
   public void at(long atNanos, Action action) {
     actions.put(new Due(atNanos, orders++), action);
   }
 
-  /** Does what is due; what is noted meanwhile waits for the next tick. */
+  /** Runs the actions that are due. Actions that they schedule wait for the next tick. */
   public void run(Now now, Effects out) {
     long before = orders;
     while (!actions.isEmpty()) {
@@ -44,7 +42,7 @@ public final class Agenda {
     }
   }
 
-  /** When the next action is due; {@link Long#MAX_VALUE} when there is none. */
+  /** Returns when the next action is due, or {@link Long#MAX_VALUE} if there is none. */
   public long deadlineNanos() {
     return actions.isEmpty() ? Long.MAX_VALUE : actions.firstKey().atNanos;
   }

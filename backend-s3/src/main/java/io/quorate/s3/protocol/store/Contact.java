@@ -5,18 +5,21 @@ package io.quorate.s3.protocol.store;
 import io.quorate.core.protocol.ObjectResult;
 
 /**
- * How long the store has had nothing to say to this replica about one kind of request. A store that
- * is slow, throttles or loses answers is so for all replicas: while it answers now and then, none
- * of them would do better. Rule: Take over only from a silent leader.
+ * Tracks how long the store has not responded to one type of request. A store that is slow,
+ * throttles or loses responses affects all replicas equally. As long as it responds occasionally,
+ * another leader would do no better. Rule: Take over only from a silent leader.
  */
 final class Contact {
-  /** A gateway that lost the store behind it may say 503, too, and only to this replica. */
+  /**
+   * The number of timeouts for which 503 counts as a response. It is limited because a gateway that
+   * has lost its store may also return 503, and only to this replica.
+   */
   private static final int THROTTLED_TIMES_LONGER = 6;
 
   private long answeredNanos = Long.MIN_VALUE;
   private long throttledNanos = Long.MIN_VALUE;
 
-  /** A request of this kind has ended. */
+  /** Records the result of a request. */
   void on(ObjectResult result, long nowNanos) {
     if (Requests.isDefinite(result) || result instanceof ObjectResult.Conflict) {
       answeredNanos = nowNanos;
@@ -26,11 +29,11 @@ final class Contact {
   }
 
   /**
-   * Since when the store is silent.
+   * Returns the time since which the store has been silent.
    *
-   * @param sinceNanos when something that has no answer yet was begun; {@link Long#MAX_VALUE}: all
-   *     has one
-   * @param patienceNanos for how long it may be silent
+   * @param sinceNanos when the oldest outstanding operation began, or {@link Long#MAX_VALUE} if
+   *     there is none
+   * @param patienceNanos how long silence is tolerated
    */
   long silentSince(long sinceNanos, long patienceNanos) {
     if (sinceNanos == Long.MAX_VALUE) {

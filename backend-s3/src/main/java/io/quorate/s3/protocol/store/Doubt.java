@@ -5,9 +5,9 @@ package io.quorate.s3.protocol.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What would stop this replica for good, such as an object that must be there and is said not to
- * be, is believed only when it is said again for a while: a store that has just started, or was
- * exchanged for another one, may deny for moments what it has. Rule: Doubt what would halt you.
+ * Confirms a fatal finding, such as a missing required object, before the replica halts. The
+ * finding must persist for some time, because a store that has just started or been replaced may
+ * briefly report existing objects as missing. Rule: Doubt what would halt you.
  */
 public final class Doubt {
   private static final long PATIENCE_NANOS = 5_000_000_000L;
@@ -17,11 +17,11 @@ public final class Doubt {
   private int times;
 
   /**
-   * The store said so.
+   * Records one observation of a finding.
    *
-   * @param what it said; something else begins anew
-   * @param sentNanos when it was asked
-   * @return whether it is to be believed
+   * @param what the finding; a different one restarts the confirmation period
+   * @param sentNanos when the request was sent
+   * @return true if the finding is confirmed
    */
   public boolean isConfirmed(String what, long sentNanos) {
     if (!what.equals(found)) {
@@ -33,12 +33,12 @@ public final class Doubt {
     return times > 1 && sentNanos - firstNanos >= PATIENCE_NANOS;
   }
 
-  /** How often it was said; 0 while there is no doubt. */
+  /** Returns how often the current finding was observed, or 0 if there is none. */
   public int times() {
     return times;
   }
 
-  /** The store said something better. */
+  /** Clears the current finding. */
   public void end() {
     found = null;
     times = 0;

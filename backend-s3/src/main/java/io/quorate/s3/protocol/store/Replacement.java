@@ -10,19 +10,19 @@ import io.quorate.s3.layout.Root;
 import io.quorate.s3.protocol.log.HardState;
 
 /**
- * One logical compare-and-set of the root. All attempts carry the same bytes; whether it took place
- * is read from the root, never from an error.
+ * One logical compare-and-set of the root. All attempts carry the same bytes. After an error, the
+ * outcome is determined by reading the root, never from the error itself.
  *
  * <p>Rule: Give each root a new nonce. Rule: Read back what is unclear.
  */
 public final class Replacement {
 
-  /** Whoever replaces the root. */
+  /** Receives the outcome of the replacement. */
   public interface Author {
-    /** It took place, and nothing has replaced it as far as is known. */
+    /** Called when the replacement has succeeded and is the latest known root. */
     void onReplaced(Now now, Effects out);
 
-    /** The root is another one: this replacement never takes place, or was replaced in turn. */
+    /** Called when the replacement can no longer succeed, or has already been overwritten. */
     void onDefeated(Now now, Effects out);
   }
 
@@ -40,10 +40,10 @@ public final class Replacement {
   private boolean ended;
 
   /**
-   * A replacement of {@code basis}.
+   * Prepares a replacement of {@code basis}.
    *
-   * @param etag of {@code basis}
-   * @param next carries a nonce of its own
+   * @param etag the ETag of {@code basis}
+   * @param next the new root, which must have a fresh nonce
    */
   public Replacement(Store store, Root basis, String etag, Root next, Author author) {
     this.site = store.site();
@@ -58,17 +58,17 @@ public final class Replacement {
     this.author = author;
   }
 
-  /** Whether this root is the one that is to be. */
+  /** Returns true if {@code root} is the root that this replacement writes. */
   public boolean makes(Root root) {
     return root.sameAs(next);
   }
 
-  /** The outcome does not matter any more. */
+  /** Stops retrying and ignores any outstanding response. */
   public void abandon() {
     ended = true;
   }
 
-  /** Makes an attempt. */
+  /** Sends one attempt to replace the root. */
   public void send(Now now, Effects out) {
     if (ended) {
       return;
@@ -86,7 +86,8 @@ public final class Replacement {
             view.accept(next, stored.etag(), atSend);
             judge(then, effects);
           } else {
-            // 412 may be our own earlier attempt; all else may yet be executed.
+            // A 412 may be caused by our own earlier attempt. After any other error, the write may
+            // still be executed.
             reader.ask((sent, later, more) -> judge(later, more), then, effects);
           }
         },

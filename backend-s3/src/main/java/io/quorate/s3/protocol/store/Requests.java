@@ -14,22 +14,22 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this replica asked of the bucket and has no answer to yet, by an id that is never used
- * again; and what troubles the bucket, for people.
+ * Tracks this replica's outstanding requests to the bucket by IDs that are never reused. It also
+ * keeps the latest store error for status output.
  */
 public final class Requests {
 
-  /** Takes the answer to one attempt. */
+  /** Receives the result of one attempt. */
   public interface Answer {
     /**
-     * The attempt ended.
+     * Called when the attempt has ended.
      *
-     * @param sentNanos when it had been sent
+     * @param sentNanos when the attempt was sent
      */
     void on(ObjectResult result, long sentNanos, Now now, Effects out);
   }
 
-  /** Is told that an attempt failed, and how many did by now. */
+  /** Receives the number of failures so far after each failed attempt. */
   public interface Failure {
     void on(int failures, Now now);
   }
@@ -47,7 +47,7 @@ public final class Requests {
   private long lastId;
   private @Nullable String trouble;
 
-  /** Nothing is under way. */
+  /** Creates an instance with no outstanding requests. */
   public Requests(Site site, Agenda agenda) {
     S3Config.Requests config = site.config().requests();
     this.agenda = agenda;
@@ -56,17 +56,17 @@ public final class Requests {
     this.timeoutMaxNanos = config.attemptTimeoutMax().toNanos();
   }
 
-  /** What the bucket answered last that was no answer; null while all is well. */
+  /** Returns the latest store error, or null if the store is healthy. */
   public @Nullable String trouble() {
     return trouble;
   }
 
-  /** How long to wait after the failure of this attempt; they count from 1. */
+  /** Returns the backoff after the given failed attempt. Attempts are numbered from 1. */
   public long backoffNanos(int attempt) {
     return backoff.afterAttempt(attempt);
   }
 
-  /** When to ask again without waiting for the end of this attempt: its answer may be lost. */
+  /** Returns the delay after which to hedge this attempt, in case its response is lost. */
   public long impatienceNanos(int attempt) {
     return timeoutNanos(attempt, timeoutMinNanos) / 4;
   }
@@ -74,23 +74,23 @@ public final class Requests {
   /**
    * Makes one attempt.
    *
-   * @param attempt counts from 1; each is awaited for longer than the one before
+   * @param attempt the attempt number, starting at 1; later attempts get longer timeouts
    */
   public void attempt(ObjectRequest request, int attempt, Answer answer, Now now, Effects out) {
     attempt(request, attempt, timeoutMinNanos, answer, now, out);
   }
 
-  /** Since when the store answers no read, see {@link Contact#silentSince}. */
+  /** Returns when the store stopped responding to reads; see {@link Contact#silentSince}. */
   public long noReadSince(long sinceNanos, long patienceNanos) {
     return reads.silentSince(sinceNanos, patienceNanos);
   }
 
-  /** Since when the store takes no write, see {@link Contact#silentSince}. */
+  /** Returns when the store stopped responding to writes; see {@link Contact#silentSince}. */
   public long noWriteSince(long sinceNanos, long patienceNanos) {
     return writes.silentSince(sinceNanos, patienceNanos);
   }
 
-  /** Makes one attempt, of which the first is awaited for at least so long. */
+  /** Makes one attempt, using {@code leastNanos} as the minimum timeout. */
   public void attempt(
       ObjectRequest request, int attempt, long leastNanos, Answer answer, Now now, Effects out) {
     lastId++;
@@ -99,16 +99,15 @@ public final class Requests {
   }
 
   /**
-   * Makes attempts until one is answered for certain, or nobody wants the answer any more. Only for
-   * what may be repeated without a thought: reads, deletes, writes to keys that are never used
-   * twice.
+   * Retries a request until it has a definite result or is no longer wanted. Use only for
+   * idempotent requests: reads, deletes and writes to keys that are never reused.
    */
   public void untilAnswered(
       ObjectRequest request, BooleanSupplier wanted, Answer answer, Now now, Effects out) {
     untilAnswered(request, wanted, (failures, then) -> {}, answer, now, out);
   }
 
-  /** The same, for somebody who wants to know how often it failed. */
+  /** Retries an idempotent request like the other overload, and reports each failure. */
   public void untilAnswered(
       ObjectRequest request,
       BooleanSupplier wanted,
@@ -172,8 +171,8 @@ public final class Requests {
   }
 
   /**
-   * More patience with each attempt, and with a store that was slow a moment ago: a slow answer is
-   * as good as a quick one, but only if somebody still waits for it.
+   * Returns a timeout that grows with each attempt and with the store's recent latency. A slow
+   * response is as useful as a fast one, but only if the request has not timed out.
    */
   private long timeoutNanos(int attempt, long leastNanos) {
     long first = Math.min(timeoutMaxNanos, Math.max(leastNanos, 2 * paceNanos));
@@ -181,20 +180,20 @@ public final class Requests {
   }
 
   /**
-   * Whether an attempt ended because nobody answered, and not with an error: that comes sooner.
-   * Half of the time is enough, since whoever measured it may have another clock.
+   * Returns true if an attempt timed out, as opposed to failing quickly with an error. Half of the
+   * minimum timeout is enough, because the timeout may have been measured with another clock.
    */
   public boolean isSilence(ObjectResult result, long sentNanos, Now now) {
     return result instanceof ObjectResult.Unclear
         && now.monotonicNanos() - sentNanos >= timeoutMinNanos / 2;
   }
 
-  /** Whether the answer says what is, or what was done. */
+  /** Returns true if the result is neither a transient failure nor a refusal. */
   public static boolean isDefinite(ObjectResult result) {
     return !result.isTransient() && !(result instanceof ObjectResult.Refused);
   }
 
-  /** Hands an answer to whom it is for. */
+  /** Passes a result to the callback of its request. */
   public void onDone(long id, ObjectResult result, Now now, Effects out) {
     Pending done = pending.remove(id);
     if (done == null) {
@@ -228,7 +227,7 @@ public final class Requests {
     }
   }
 
-  /** Something is wrong with the bucket, whatever it answers. */
+  /** Records and traces a problem with the bucket, which may be found in a successful response. */
   void noteTrouble(String seen, Effects out) {
     out.trace(new Trace.Noted("s3 store", seen));
     trouble = seen;

@@ -14,28 +14,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the root for all who need it: one conditional read is under way at most, and who asks
- * meanwhile joins the next one. Whoever asked is told only by a read that was sent after it asked.
+ * Reads the root on behalf of all callers. At most one logical read is in progress, and callers
+ * that arrive meanwhile share the next one. A caller is only ever served by a read that was sent
+ * after its call.
  *
- * <p>Asks again until there is an answer; a bucket that cannot be reached leaves everybody waiting,
- * which is all that may be done.
+ * <p>Reads are retried until they succeed. While the bucket is unreachable all callers wait, which
+ * is the only safe option.
  */
 public final class RootReader {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  /** Whoever needs to know what the root is now. */
+  /** A caller waiting for the current root. */
   public interface Asker {
     /**
-     * The root was read; the {@link RootView} shows it, or none if there is none.
+     * Called when the read has completed. The {@link RootView} holds the root, if one exists.
      *
-     * @param sentNanos when the read left: the root was as shown at some instant after that
+     * @param sentNanos when the read was sent; the root was current at some instant after that
      */
     void onRoot(long sentNanos, Now now, Effects out);
   }
 
-  /** Whoever wants to know of every new root. */
+  /** A listener for root changes. */
   public interface Watcher {
-    /** A newer root is known; called before those who asked. */
+    /** Called when a newer root has been read, before any waiting caller is notified. */
     void onNewRoot(Now now, Effects out);
   }
 
@@ -55,7 +56,7 @@ public final class RootReader {
   private long failingSinceNanos = Long.MAX_VALUE;
   private long answeredNanos = NEVER;
 
-  /** Nobody has asked yet. */
+  /** Creates an idle reader. */
   public RootReader(Site site, RootView view, Requests requests, Agenda agenda, Watcher watcher) {
     this.site = site;
     this.view = view;
@@ -64,17 +65,17 @@ public final class RootReader {
     this.watcher = watcher;
   }
 
-  /** Since when no read was answered; {@link Long#MAX_VALUE} while they are. */
+  /** Returns when reads started failing, or {@link Long#MAX_VALUE} if they are succeeding. */
   public long failingSinceNanos() {
     return failingSinceNanos;
   }
 
-  /** When the last read that was answered had been sent. */
+  /** Returns the send time of the last successful read. */
   public long answeredNanos() {
     return answeredNanos;
   }
 
-  /** Asks for the root as it is after this instant. */
+  /** Requests a read of the root that starts no earlier than this call. */
   public void ask(Asker asker, Now now, Effects out) {
     queued.add(asker);
     if (!underWay) {
@@ -99,7 +100,7 @@ public final class RootReader {
         new ObjectRequest.Get(site.keys().root(), view.etag()),
         silences + 1,
         (result, sentNanos, then, effects) -> {
-          // Whichever attempt for those who wait is answered first counts.
+          // Use the first definite response to any attempt made for the current callers.
           boolean last = number == sends;
           if (underWay && number >= firstSend && (last || Requests.isDefinite(result))) {
             onAnswer(result, atSend, sentNanos, then, effects);
@@ -116,7 +117,7 @@ public final class RootReader {
         });
   }
 
-  /** Sends once more, unless there was an answer or another attempt meanwhile. */
+  /** Schedules a retry, which is skipped if a response or another attempt comes first. */
   private void againAt(long atNanos, long number, Runnable first) {
     agenda.at(
         atNanos,
@@ -165,7 +166,7 @@ public final class RootReader {
     }
   }
 
-  /** Takes a root that was read; false if the read must be repeated. */
+  /** Processes a root that was read. Returns false if the read must be retried. */
   private boolean onFound(
       ObjectResult.Found found, HardState atSend, long sentNanos, Now now, Effects out) {
     Root root;

@@ -8,26 +8,26 @@ import io.quorate.s3.protocol.log.HardState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest root that this replica has seen, in this life or an earlier one, and what another one
- * means.
+ * Holds the latest root that this replica has seen, including before a restart, and validates other
+ * roots against it.
  *
- * <p>Rule: Refuse a root that goes back. Version, epoch, snapshot and watermark of what is accepted
- * never decrease.
+ * <p>Rule: Refuse a root that goes back. The version, epoch, snapshot and watermark of accepted
+ * roots never decrease.
  */
 public final class RootView {
 
-  /** What a root that was read means. */
+  /** The result of validating a root. */
   public sealed interface Verdict {
-    /** It is the known one. */
+    /** The root is already known. */
     record Same() implements Verdict {}
 
-    /** It is newer, and known from now on. */
+    /** The root is newer and has replaced the known one. */
     record Newer() implements Verdict {}
 
-    /** The answer was under way while a newer one arrived. */
+    /** The response is stale: a newer root arrived while it was in flight. */
     record Late() implements Verdict {}
 
-    /** It must not be: the replica must stop. */
+    /** The root is unacceptable and the replica must halt. */
     record Fault(String sentence) implements Verdict {}
   }
 
@@ -36,27 +36,29 @@ public final class RootView {
   private @Nullable Root root;
   private @Nullable String etag;
 
-  /** Nothing was seen. */
+  /** Creates a view that has seen no root. */
   public RootView(ObjectKeys keys) {
     this.keys = keys;
   }
 
-  /** Takes up what was seen in an earlier life. */
+  /** Restores the state persisted before a restart. */
   public void restore(HardState seen) {
     floor = seen;
   }
 
-  /** What has been seen by now: no later answer may be older. */
+  /**
+   * Returns the latest root's identity. Requests sent from now on must not return an older root.
+   */
   public HardState floor() {
     return floor;
   }
 
-  /** The newest root; null before the first was read in this life. */
+  /** Returns the latest root, or null if this process has not read one yet. */
   public @Nullable Root root() {
     return root;
   }
 
-  /** The newest root, by someone who knows that there is one. */
+  /** Returns the latest root, which must already have been read. */
   public Root known() {
     Root present = root;
     if (present == null) {
@@ -65,22 +67,22 @@ public final class RootView {
     return present;
   }
 
-  /** What the store calls the newest root; null before the first was read in this life. */
+  /** Returns the latest root's ETag, or null if this process has not read a root yet. */
   public @Nullable String etag() {
     return etag;
   }
 
-  /** Whether this is still the newest root known. */
+  /** Returns true if {@code other} is still the latest known root. */
   public boolean isCurrent(Root other) {
     Root present = root;
     return present != null && present.sameAs(other);
   }
 
   /**
-   * Judges a root.
+   * Validates a root and adopts it if it is newer.
    *
-   * @param atSend {@link #floor()} when the request left: an answer to it may be older than what is
-   *     known now, but not older than what was known then
+   * @param atSend the value of {@link #floor()} when the request was sent; the response may be
+   *     older than the current floor, but not older than this
    */
   public Verdict accept(Root found, String foundEtag, HardState atSend) {
     String fault = fault(found, atSend);

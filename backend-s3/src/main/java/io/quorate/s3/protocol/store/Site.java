@@ -13,12 +13,12 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * Who a replica is, and where its group's objects are.
+ * A replica's identity and the location of its group's objects.
  *
- * @param members of the configuration; who belongs to the group, a {@code Roster} knows
- * @param address where others reach it; empty: it does not register
- * @param incarnation drawn anew at each start: what an earlier process of this node wrote was
- *     written by somebody else
+ * @param members the configured members; the {@code Roster} has the actual membership
+ * @param address the address that peers connect to, or empty if the replica does not register
+ * @param incarnation a random ID generated at each start, so that an earlier process of this node
+ *     counts as a different writer
  */
 public record Site(
     NodeId self,
@@ -30,7 +30,7 @@ public record Site(
     UUID incarnation,
     RandomGenerator random) {
 
-  /** The site of a replica that starts now. */
+  /** Creates the site for a starting replica, with a new incarnation. */
   public static Site of(Seat seat, S3Config config) {
     return new Site(
         seat.self(),
@@ -43,7 +43,7 @@ public record Site(
         seat.random());
   }
 
-  /** 128 random bits that nobody drew before. */
+  /** Returns a new random 128-bit ID. */
   public UUID draw() {
     return draw(random);
   }
@@ -52,12 +52,12 @@ public record Site(
     return new UUID(random.nextLong(), random.nextLong());
   }
 
-  /** This incarnation as an owner of epochs. */
+  /** Returns the identity under which this incarnation owns epochs. */
   public Leader asLeader() {
     return new Leader(self, incarnation);
   }
 
-  /** Anything up to {@code bound}. */
+  /** Returns a random delay from 1 to {@code bound} nanoseconds. */
   public long jitterNanos(long bound) {
     return 1 + Math.floorMod(random.nextLong(), Math.max(1, bound));
   }

@@ -2,6 +2,6 @@
 
 package io.quorate.s3.protocol.store;
 
-/** The group's objects, as all parts of one replica use them. */
+/** The shared components through which a replica accesses its group's objects. */
 public record Store(
     Site site, RootView view, RootReader reader, Requests requests, Agenda agenda) {}

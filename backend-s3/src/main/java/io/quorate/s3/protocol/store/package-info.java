@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What all parts of a replica stand on: who it is, what it asked of the bucket, the root
- * that it knows, and what is due later.
+ * Internal: Infrastructure shared within a replica: its identity, outstanding requests, latest
+ * known root and timers.
  *
  * <p>Starting points: {@link io.quorate.s3.protocol.store.RootReader}, {@link
  * io.quorate.s3.protocol.store.Requests}.

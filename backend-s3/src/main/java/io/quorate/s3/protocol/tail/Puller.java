@@ -24,31 +24,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log from the bucket, with several reads under way. Data that links to what is here is
- * part of the log; everything else, a seal, nothing, or what does not link, means something only
- * together with a root that was read afterwards.
+ * Reads the log from the bucket with several reads in flight. An entry that links to the local log
+ * is committed. A seal, a missing object or an entry that does not link can be interpreted only
+ * with a root that is read afterwards.
  *
  * <p>Rule: Link by hash and epoch. Rule: Ask the root about seals and gaps.
  */
 public final class Puller {
 
-  /** Whoever needs the log. */
+  /** Receives progress notifications. */
   public interface Follower {
-    /** Entries were read and are committed here. */
+    /** Called when entries have been read and committed locally. */
     void onPulled(Now now, Effects out);
 
     /**
-     * The log ended here at some instant after {@code sentNanos}.
+     * Called when the local log matches the end of the log at some instant after {@code sentNanos}.
      *
      * @param sealed whether the next slot holds a seal
      */
     void onEnd(boolean sealed, long sentNanos, Now now, Effects out);
 
-    /** What comes next is below the watermark: a snapshot is needed. */
+    /** Called when the next slot is below the watermark, so a snapshot is needed. */
     void onBehind(Now now, Effects out);
   }
 
-  /** What a read of a slot found. */
+  /** The result of reading a slot. */
   private record Fetched(
       long slot, long epoch, String key, byte @Nullable [] bytes, long sentNanos) {
     int sizeBytes() {
@@ -56,7 +56,7 @@ public final class Puller {
     }
   }
 
-  /** What a slot that is not the next entry holds. */
+  /** The content of a slot that does not hold the next entry. */
   private enum Finding {
     NOTHING,
     SEAL,
@@ -86,7 +86,7 @@ public final class Puller {
   private long arrivedBytes;
   private long typicalBytes = 1;
 
-  /** Reads nothing yet. */
+  /** Creates an idle puller. */
   public Puller(Store store, S3Log log, Follower follower) {
     this.site = store.site();
     this.view = store.view();
@@ -99,12 +99,12 @@ public final class Puller {
     this.bytesMax = site.config().requests().getBytesInFlightMax();
   }
 
-  /** Whether the log is being read. */
+  /** Returns true if the log is being read. */
   public boolean running() {
     return running;
   }
 
-  /** Reads up to a slot that a leader said is committed. */
+  /** Reads up to a slot that a leader has reported as committed. */
   public void pullTo(long slot, Now now, Effects out) {
     known = Math.max(known, slot);
     through = running ? Math.max(through, slot) : slot;
@@ -125,7 +125,7 @@ public final class Puller {
     fetch(now, out);
   }
 
-  /** Reads no further; what is under way is forgotten. */
+  /** Stops reading and ignores the reads in flight. */
   public void stop() {
     running = false;
     deciding = false;
@@ -140,7 +140,7 @@ public final class Puller {
     nextFetch = 0;
   }
 
-  /** The log grew otherwise, or entries were applied: there may be room. */
+  /** Resumes after a push has extended the log or applied entries have freed buffer space. */
   public void onLogMoved(Now now, Effects out) {
     if (running && !deciding) {
       drain(now, out);
@@ -180,7 +180,8 @@ public final class Puller {
 
   private boolean hasRoom(long next) {
     if (nextFetch == next) {
-      // What is applied makes room again; the read that nothing can replace always has some.
+      // Only unapplied entries may block the read of the next slot, since applying them frees
+      // space. Read-ahead must not block it, because it cannot be consumed without that slot.
       return log.unappliedBytes() < bytesMax;
     }
     return underWay < readsMax
@@ -225,7 +226,7 @@ public final class Puller {
     fetch(now, out);
   }
 
-  /** Takes what was found at the next slot; true if it was the next entry. */
+  /** Processes the content of the next slot and returns true if it was the next entry. */
   private boolean take(Fetched fetched, Now now, Effects out) {
     if (fetched.bytes == null) {
       decideAfterRoot(fetched, Finding.NOTHING, "is missing", now, out);
@@ -274,7 +275,7 @@ public final class Puller {
         out);
   }
 
-  /** The root was read after the slot: now it can be told what the finding means. */
+  /** Interprets a finding, using a root that was read after the slot. */
   private void decide(Fetched fetched, Finding finding, String what, Now now, Effects out) {
     Root root = view.known();
     Segment segment = root.segmentOf(fetched.slot);
@@ -296,7 +297,7 @@ public final class Puller {
       return;
     }
     if (!doubt.isConfirmed(fetched.key, fetched.sentNanos)) {
-      // It may have been truncated between the two reads; a read after a root tells.
+      // The slot may have been truncated between the two reads. Read it again to confirm.
       fetchLater(now);
       return;
     }
@@ -325,14 +326,14 @@ public final class Puller {
   }
 
   /**
-   * Makes sure that what a local snapshot ends with is part of this log, before anything is built
-   * upon it. True if that is certain already.
+   * Verifies that the local snapshot's last entry is part of this log before anything is appended
+   * to it. Returns true if no read is needed.
    */
   private boolean anchor(Root root, Now now, Effects out) {
     LogMark mark = log.committed();
     Segment segment = root.segmentOf(mark.slot());
     if (mark.slot() < root.truncateSlot() || segment == null) {
-      anchored = true; // deleted perhaps; whatever comes next is there, and must link
+      anchored = true; // possibly deleted, but the next entry exists and must link
       return true;
     }
     String key = site.keys().slot(segment.epoch(), mark.slot());
@@ -356,7 +357,10 @@ public final class Puller {
     return false;
   }
 
-  /** Pushes may have moved the log on since the read was sent: they linked to the mark. */
+  /**
+   * Returns true if the object is the entry at {@code mark}. Pushes may have extended the log since
+   * the read was sent, but they link to the mark.
+   */
   private boolean isMark(LogMark mark, byte[] bytes, String key, Segment segment) {
     try {
       return StoredObject.decode(key, view.known().group(), segment.epoch(), mark.slot(), bytes)

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's side of pushing: committed entries go to each follower that keeps up, within the
- * credit it gave. Whoever does not keep up reads the bucket; nothing here is needed for safety.
+ * Pushes committed entries from the leader to each follower that keeps up, within the credit that
+ * it has granted. A lagging follower reads the bucket instead. Pushing is not needed for safety.
  */
 public final class Pushes {
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -48,7 +48,7 @@ public final class Pushes {
   private List<NodeId> members = List.of();
   private List<Feed> feeds = List.of();
 
-  /** Feeds all other members, once they have told how far they are. */
+  /** Creates a feed for each other member. Pushing starts once the member reports its position. */
   public Pushes(Roster roster, long epoch, RootView view, S3Log log) {
     this.roster = roster;
     this.epoch = epoch;
@@ -57,7 +57,7 @@ public final class Pushes {
     follow();
   }
 
-  /** Members come and go. */
+  /** Updates the feeds to match the current membership. */
   private void follow() {
     if (members.equals(roster.others())) {
       return;
@@ -74,7 +74,7 @@ public final class Pushes {
     }
   }
 
-  /** Tells all others that the leader lives. */
+  /** Sends a heartbeat to all other members. */
   public void heartbeat(Effects out) {
     follow();
     for (Feed feed : feeds) {
@@ -82,7 +82,7 @@ public final class Pushes {
     }
   }
 
-  /** Tells one who asks, and may be no member yet. */
+  /** Sends a heartbeat to one replica, which may not be a member yet. */
   public void heartbeat(NodeId to, Effects out) {
     out.send(new Outgoing(to, beat()));
   }
@@ -92,21 +92,21 @@ public final class Pushes {
         epoch, view.known().version(), log.committed().slot(), roster.fingerprint());
   }
 
-  /** Tells all others something. */
+  /** Sends a message to all other members. */
   public void sendToAll(S3Message message, Effects out) {
     for (Feed feed : feeds) {
       out.send(new Outgoing(feed.node, message));
     }
   }
 
-  /** More is committed. */
+  /** Pushes newly committed entries. */
   public void onCommitted(Effects out) {
     for (Feed feed : feeds) {
       push(feed, out);
     }
   }
 
-  /** A follower tells how far it is. */
+  /** Handles a follower's report of its position and credit. */
   public void onCredit(NodeId from, S3Message.PushCredit credit, Now now, Effects out) {
     for (Feed feed : feeds) {
       if (feed.node.equals(from)) {
@@ -117,8 +117,8 @@ public final class Pushes {
 
   private void onCredit(Feed feed, S3Message.PushCredit credit, Now now, Effects out) {
     feed.heardNanos = now.monotonicNanos();
-    // The same answer twice, with more under way: something was lost, or the two crossed. Sending
-    // an entry twice does no harm.
+    // The same position twice with entries in flight means that a push was lost or the messages
+    // crossed. Sending an entry twice is harmless.
     boolean stuck = feed.known && credit.slot() == feed.has && feed.sent > feed.has;
     feed.known = true;
     feed.has = credit.slot();
@@ -150,7 +150,7 @@ public final class Pushes {
     }
   }
 
-  /** The follower that was heard within {@code nanos} and has most of the log; null if none was. */
+  /** Returns the most up-to-date follower heard from within {@code nanos}, or null if none. */
   public @Nullable NodeId mostSuitable(long nanos, Now now) {
     Feed best = null;
     for (Feed feed : feeds) {
@@ -162,7 +162,7 @@ public final class Pushes {
     return best == null ? null : best.node;
   }
 
-  /** For people. */
+  /** Returns each follower's progress for status output. */
   public List<ReplicaStatus.Peer> peers(long nowNanos) {
     List<ReplicaStatus.Peer> peers = new ArrayList<>();
     for (Feed feed : feeds) {

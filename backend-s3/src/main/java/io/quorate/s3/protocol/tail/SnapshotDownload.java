@@ -26,19 +26,19 @@ import io.quorate.s3.protocol.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the root's snapshot, part by part, into the local store. A part that is gone means that a
- * newer snapshot took its place: begin again from the root. One that is damaged twice makes way for
- * the snapshot before, which the watermark always allows.
+ * Downloads the root's snapshot into the local store, part by part. If a part is missing because a
+ * newer snapshot has replaced this one, the download restarts from the new root. After two failures
+ * it falls back to the previous snapshot, which the watermark always allows.
  */
 public final class SnapshotDownload {
   private static final int FAILURES_MAX = 2;
 
-  /** Whoever needs the snapshot. */
+  /** Receives the outcome of a download. */
   public interface Receiver {
-    /** It is complete, verified and in the local store. */
+    /** Called when the snapshot is complete, verified and stored locally. */
     void onDownloaded(SnapshotRef snapshot, Now now, Effects out);
 
-    /** The log has reached it by other ways: it was given up. */
+    /** Called when the download is abandoned because the log has caught up without it. */
     void onOvertaken(Now now, Effects out);
   }
 
@@ -61,7 +61,7 @@ public final class SnapshotDownload {
   private char zero = '0';
   private boolean disturbed;
 
-  /** Fetches nothing yet. */
+  /** Creates an idle downloader. */
   public SnapshotDownload(Store store, S3Log log, Receiver receiver) {
     this.site = store.site();
     this.view = store.view();
@@ -72,12 +72,12 @@ public final class SnapshotDownload {
     this.receiver = receiver;
   }
 
-  /** Whether a snapshot is on its way. */
+  /** Returns true if a download is in progress. */
   public boolean active() {
     return active;
   }
 
-  /** Begins, unless it is under way. */
+  /** Starts a download unless one is in progress. */
   public void begin(Now now, Effects out) {
     if (!active) {
       active = true;
@@ -153,7 +153,7 @@ public final class SnapshotDownload {
         out);
   }
 
-  /** The part is missing, or has a number in other digits, as earlier releases wrote it. */
+  /** Checks whether a missing part is numbered in non-ASCII digits, as by older releases. */
   private void findDigits(
       SnapshotPlace from, SnapshotManifest whole, int part, Now now, Effects out) {
     String key = site.keys().part(from, part, zero);
@@ -177,17 +177,17 @@ public final class SnapshotDownload {
         out);
   }
 
-  /** A snapshot was taken here: the local store has discarded what was received of this one. */
+  /** Records that a local snapshot was taken, which discards the partial download. */
   public void onOwnSnapshot() {
     disturbed = active;
   }
 
-  /** A part was written to the local store. */
+  /** Continues after a part has been written to the local store. */
   public void onReceived(Event.SnapshotReceived received, Now now, Effects out) {
     SnapshotManifest whole = manifest;
     SnapshotPlace from = place;
     if (!active || whole == null || from == null || !whole.snapshot().equals(received.snapshot())) {
-      return; // of an attempt that was given up
+      return; // belongs to an abandoned attempt
     }
     if (!received.complete() && isOvertaken(from)) {
       giveUp(now, out);
@@ -210,7 +210,7 @@ public final class SnapshotDownload {
     }
   }
 
-  /** The log grew by other ways: what it has reached by itself needs no snapshot. */
+  /** Returns true if the log has already reached the snapshot's slot. */
   private boolean isOvertaken(SnapshotPlace from) {
     return log.committed().slot() >= from.slot();
   }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Everybody else reads: entries pushed by the leader, entries and snapshots pulled from
- * the bucket.
+ * Internal: Delivers the log to followers, through pushes from the leader and by pulling entries
+ * and snapshots from the bucket.
  *
  * <p>Starting points: {@link io.quorate.s3.protocol.tail.Puller}, {@link
  * io.quorate.s3.protocol.tail.Pushes}.
