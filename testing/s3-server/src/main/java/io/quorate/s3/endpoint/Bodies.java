@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
-/** Bodies of requests: whole, unpacked and with the checksums that their headers promise. */
+/** Reads request bodies, decodes chunked encoding, and verifies lengths and checksums. */
 final class Bodies {
   private static final String CHECKSUM = "x-amz-checksum-";
   private static final String SHA256 = "x-amz-content-sha256";
@@ -31,8 +31,8 @@ final class Bodies {
   /**
    * Reads a body.
    *
-   * @throws EOFException if the connection ended before the body
-   * @throws S3Error if it is not what its headers say
+   * @throws EOFException if the connection closes before the body is complete
+   * @throws S3Error if the body does not match its headers
    */
   static Received read(Headers headers, InputStream in, Storage storage)
       throws IOException, S3Error {
@@ -84,7 +84,7 @@ final class Bodies {
     }
   }
 
-  /** What was sent, counted. If the connection fails the body has ended, unlike with the disk. */
+  /** Counts bytes read. Reports connection errors as EOF, to distinguish them from disk errors. */
   private static final class Counted extends FilterInputStream {
     private long count;
 
@@ -164,7 +164,7 @@ final class Bodies {
       }
     }
 
-    /** The next line; empty at the end. */
+    /** Returns the next line, or an empty string at the end of the stream. */
     private String line() throws IOException {
       StringBuilder line = new StringBuilder();
       for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
@@ -176,7 +176,7 @@ final class Bodies {
     }
   }
 
-  /** Sums up what is read. */
+  /** Computes checksums of the bytes read. */
   private static final class Summed extends FilterInputStream {
     private final Map<String, Sum> sums;
 
@@ -204,11 +204,13 @@ final class Bodies {
   private interface Sum {
     void update(byte[] bytes, int offset, int length);
 
-    /** As the header has it. */
+    /** Returns the checksum in its header encoding. */
     String value();
   }
 
-  /** The sums that headers or trailers promise, as far as the JDK has them, by header. */
+  /**
+   * Returns, by header name, the checksums declared in headers or trailers that the JDK supports.
+   */
   private static Map<String, Sum> sums(Headers headers) {
     Map<String, Sum> sums = new TreeMap<>();
     String sha256 = headers.getFirst(SHA256);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Bytes of an object: from the first to the last, both included. */
+/** An inclusive range of bytes in an object. */
 record ByteRange(long first, long last) {
   private static final Pattern FORM = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
@@ -20,7 +20,7 @@ record ByteRange(long first, long last) {
     return content.open(first, count());
   }
 
-  /** The part that {@code bytes=first-last} names, {@code bytes=first-} or {@code bytes=-count}. */
+  /** Parses {@code bytes=first-last}, {@code bytes=first-} or {@code bytes=-count}. */
   static ByteRange ofRead(String header, long size) throws S3Error {
     Matcher ends = FORM.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() && ends.group(2).isEmpty()) {
@@ -39,7 +39,7 @@ record ByteRange(long first, long last) {
     return range;
   }
 
-  /** One of the parts in which an object came; of one that came as a whole, all of it. */
+  /** Returns the range of an uploaded part. An object written by a single PUT has one part. */
   static ByteRange ofPart(String number, StoredObject object) throws S3Error {
     List<Long> parts = object.parts().isEmpty() ? List.of(object.content().size()) : object.parts();
     if (!number.matches("[1-9]\\d{0,4}") || Integer.parseInt(number) > parts.size()) {
@@ -53,7 +53,7 @@ record ByteRange(long first, long last) {
     return new ByteRange(first, first + parts.get(Integer.parseInt(number) - 1) - 1);
   }
 
-  /** The part of another object that is to be copied: all of it must be there. */
+  /** Parses the source range of a copy, which must lie entirely within the object. */
   static ByteRange ofCopy(String header, long size) throws S3Error {
     Matcher ends = FORM.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() || ends.group(2).isEmpty()) {

@@ -9,13 +9,13 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions that requests name in their headers. */
+/** Evaluates the headers of conditional requests. */
 final class Conditions {
   private static final String ANY = "*";
 
   private Conditions() {}
 
-  /** What follows for a read. */
+  /** The outcome of a read's preconditions. */
   enum Verdict {
     READ,
     NOT_MODIFIED,
@@ -23,15 +23,15 @@ final class Conditions {
   }
 
   /**
-   * Judges a read, or the source of a copy.
+   * Evaluates the preconditions of a read or of a copy's source.
    *
-   * @param prefix of the four headers
+   * @param prefix the prefix of the four conditional header names
    */
   static Verdict ofRead(S3Request request, String prefix, StoredObject object) {
     String match = request.header(prefix + "If-Match");
     Instant unmodified = time(request.header(prefix + "If-Unmodified-Since"));
     Instant modified = object.modified().truncatedTo(ChronoUnit.SECONDS);
-    // An ETag says more than a time: if it is named, the time does not count.
+    // An ETag condition takes precedence over a time condition.
     if (match != null
         ? !names(match, object)
         : unmodified != null && modified.isAfter(unmodified)) {
@@ -45,7 +45,7 @@ final class Conditions {
     return Verdict.READ;
   }
 
-  /** The condition of a write; as at Amazon S3, {@code If-None-Match} takes nothing but a star. */
+  /** Returns a write's precondition. As in Amazon S3, {@code If-None-Match} must be {@code *}. */
   static ObjectTable.Condition ofWrite(S3Request request) throws S3Error {
     String match = request.header("If-Match");
     String noneMatch = request.header("If-None-Match");
@@ -66,9 +66,9 @@ final class Conditions {
   }
 
   /**
-   * The condition of a delete.
+   * Returns a delete's precondition.
    *
-   * @param match ETag that it must have; null: any, and none is fine
+   * @param match the required ETag, or null to accept any object or none
    */
   static ObjectTable.Condition ofDelete(
       @Nullable String match, @Nullable String size, @Nullable String modified) throws S3Error {
@@ -87,7 +87,7 @@ final class Conditions {
     }
   }
 
-  /** Whether a star or a list of ETags, with or without quotes, names the object's. */
+  /** Returns true if a wildcard or a list of quoted or unquoted ETags matches the object. */
   private static boolean names(String etags, StoredObject object) {
     for (String etag : etags.split(",")) {
       String bare = etag.trim().replace("\"", "");
@@ -98,7 +98,7 @@ final class Conditions {
     return false;
   }
 
-  /** A time of HTTP; null: there is none that could be read, and then it does not count. */
+  /** Parses an HTTP date. Returns null if it is missing or invalid, so the condition is ignored. */
   private static @Nullable Instant time(@Nullable String header) {
     try {
       return header == null

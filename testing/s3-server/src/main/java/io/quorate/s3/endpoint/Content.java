@@ -5,21 +5,21 @@ package io.quorate.s3.endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Bytes that were received: of an object, or of what may become one. */
+/** The bytes of an object, or of an upload that may become one. */
 interface Content {
   long size();
 
   /**
-   * Reads a part. What was opened stays readable, also when the object is replaced.
+   * Opens a range for reading. The stream stays valid even if the object is replaced.
    *
-   * @param from first byte
-   * @param count bytes, all of which are there
+   * @param from the offset of the first byte
+   * @param count the number of bytes; the range must lie within the content
    */
   InputStream open(long from, long count) throws IOException;
 
-  /** The same bytes under another name, for longer than a request: this one may be discarded. */
+  /** Moves the bytes to a handle that outlives the request. This handle may then be discarded. */
   Content claim() throws IOException;
 
-  /** Nobody needs them. An object that was made of them is not touched. */
+  /** Releases the bytes. An object already created from them is not affected. */
   void discard();
 }

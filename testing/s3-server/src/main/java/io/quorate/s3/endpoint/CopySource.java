@@ -8,16 +8,16 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request copies.
+ * The source of a copy request.
  *
- * @param headers that the source has
+ * @param headers the source object's stored headers
  */
 record CopySource(String storedKey, SortedMap<String, String> headers, Received copy) {
   static final String HEADER = "x-amz-copy-source";
 
   private record Opened(StoredObject object, InputStream in) {}
 
-  /** Copies the bytes that a request names, under its conditions on the source. */
+  /** Copies the requested bytes if the source meets the request's preconditions. */
   static CopySource copy(S3Request request, ObjectTable objects) throws S3Error {
     String source = String.valueOf(request.header(HEADER));
     String[] versioned = source.split("\\?versionId=", 2);

@@ -5,7 +5,7 @@ package io.quorate.s3.endpoint;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Draws what happens to each request. Safe for several threads. */
+/** Randomly chooses the latency and fault for each request. Thread-safe. */
 final class Dice {
   private static final long SLOW_LIST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -19,7 +19,7 @@ final class Dice {
     random = new SplittableRandom(faults.seed());
   }
 
-  /** What may go wrong with a request. */
+  /** A fault to inject into a request. */
   enum Fault {
     NONE,
     THROTTLED,
@@ -30,10 +30,10 @@ final class Dice {
     LATE
   }
 
-  /** What happens to one request: it is executed between its two pauses. */
+  /** The fault and delays for one request, which is executed between the two pauses. */
   record Throw(Fault fault, long nanosBefore, long nanosAfter, long lateNanos) {}
 
-  /** From now on these go wrong. */
+  /** Sets the fault probabilities for subsequent requests. */
   synchronized void set(Faults other) {
     faults = other;
   }

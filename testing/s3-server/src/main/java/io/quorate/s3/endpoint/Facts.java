@@ -5,9 +5,9 @@ package io.quorate.s3.endpoint;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Answers to what tools ask about a bucket or an object, which here is always the same. */
+/** Fixed responses to the bucket and object configuration queries that S3 tools send. */
 final class Facts {
-  /** What is not configured, and how S3 says so. */
+  /** Subresources that S3 reports with an error code when they are not configured. */
   private static final Map<String, String> ABSENT =
       Map.of(
           "cors", "NoSuchCORSConfiguration",
@@ -21,7 +21,7 @@ final class Facts {
           "tagging", "NoSuchTagSet",
           "website", "NoSuchWebsiteConfiguration");
 
-  /** What is as at the beginning, which S3 says by an empty document. */
+  /** Subresources that S3 reports with an empty document in their default state. */
   private static final Map<String, String> EMPTY =
       Map.of(
           "accelerate", "AccelerateConfiguration",
@@ -32,7 +32,7 @@ final class Facts {
 
   private Facts() {}
 
-  /** The answer to a question about a bucket; null: it is another question. */
+  /** Returns the response to a bucket configuration query, or null for any other request. */
   static @Nullable S3Response ofBucket(S3Request request) throws S3Error {
     for (String parameter : request.query().keySet()) {
       String absent = ABSENT.get(parameter);
@@ -47,7 +47,7 @@ final class Facts {
     return request.has("acl") ? everybody() : null;
   }
 
-  /** Tags or access rights of an object. */
+  /** Returns the tags or ACL of an object. */
   static S3Response ofObject(S3Request request, @Nullable StoredObject object) throws S3Error {
     if (object == null) {
       throw S3Error.noSuchKey();
@@ -57,7 +57,7 @@ final class Facts {
         : S3Response.document(200, Xml.document("Tagging").text("TagSet", "").bytes());
   }
 
-  /** Any credentials do, and none. */
+  /** Returns an ACL that grants everyone full control, since credentials are not checked. */
   private static S3Response everybody() {
     return S3Response.document(
         200,

@@ -8,17 +8,18 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /**
- * What goes wrong, and how often: shares of requests between 0 and 1. None of it breaks a promise
- * of S3; all of it has been seen there.
+ * Fault injection settings. Each probability is between 0 and 1. All of these faults are consistent
+ * with S3's guarantees and have been observed on S3.
  *
- * @param seed of the dice
- * @param throttled 503 SlowDown; not executed
- * @param conflicts 409 to a conditional write; not executed
- * @param errors 500; executed or not
- * @param lost executed, and the connection is cut before the answer
- * @param late a write is executed up to {@code lateMillisMax} after its connection was cut
- * @param lateMillisMax how late at most
- * @param slowLists lists that take a second more
+ * @param seed the random seed
+ * @param throttled the probability of 503 SlowDown; the request is not executed
+ * @param conflicts the probability of 409 for a conditional write; the request is not executed
+ * @param errors the probability of 500; the request may or may not be executed
+ * @param lost the probability that a request is executed but the connection closes without a
+ *     response
+ * @param late the probability that a write is executed after its connection has closed
+ * @param lateMillisMax the maximum delay of a late write
+ * @param slowLists the probability that a listing takes an extra second
  */
 public record Faults(
     long seed,
@@ -30,14 +31,14 @@ public record Faults(
     int lateMillisMax,
     double slowLists) {
 
-  /** Nothing goes wrong. */
+  /** No faults. */
   public static final Faults NONE = new Faults(1, 0, 0, 0, 0, 0, 1000, 0);
 
   private static final List<String> NAMES =
       List.of(
           "seed", "throttled", "conflicts", "errors", "lost", "late", "late-max-ms", "slow-lists");
 
-  /** Checks the shares. */
+  /** Validates the probabilities and the maximum delay. */
   public Faults {
     double sum = throttled + conflicts + errors + lost + late;
     for (double share : new double[] {throttled, conflicts, errors, lost, late, slowLists, sum}) {
@@ -52,9 +53,9 @@ public record Faults(
   }
 
   /**
-   * Reads {@code errors=0.01,lost=0.01,seed=7}.
+   * Parses settings such as {@code errors=0.01,lost=0.01,seed=7}.
    *
-   * @throws IllegalArgumentException with a sentence about what is wrong
+   * @throws IllegalArgumentException if a name or value is invalid
    */
   public static Faults parse(String text) {
     TreeMap<String, Double> values = new TreeMap<>();

@@ -41,17 +41,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects in a folder, each with its bytes alone in a file, as {@link ObjectFiles} has them. What
- * else is to be remembered of an object, its headers and the ETag of one that came in parts, is in
- * {@code about/}, in a file that also has the time of the object's file: so it belongs to the very
- * object that it was written for, whatever a killed server left, or another program that writes
- * objects here. {@code buckets/} has a file for each bucket that was made, {@code received/} what
- * is no object yet.
+ * Stores objects in a directory, one file of raw content per object, in the layout of {@link
+ * ObjectFiles}.
+ *
+ * <p>Metadata, such as headers and multipart ETags, is in a file in {@code about/}. That file
+ * records the object's modification time, so it matches only the version it was written for, even
+ * after a crash or a write by another program. {@code buckets/} has one file per created bucket,
+ * and {@code received/} holds uploads that are not objects yet.
  */
 final class FolderStorage implements Storage {
   private static final String HEADER = "header.";
 
-  /** Folders served in this process; the lock of a file is one for all of it. */
+  /** Directories served by this process, tracked here because file locks are process-wide. */
   private static final Set<Path> SERVED_HERE = new HashSet<>();
 
   private final Path folder;
@@ -76,9 +77,9 @@ final class FolderStorage implements Storage {
   }
 
   /**
-   * Opens a folder; makes it if it is not there.
+   * Opens a directory, creating it if necessary.
    *
-   * @throws IOException if it cannot be used; the message says which folder
+   * @throws IOException if the directory cannot be used; the message names it
    */
   static FolderStorage open(Path folder) throws IOException {
     try {
@@ -126,14 +127,14 @@ final class FolderStorage implements Storage {
         lock.close();
       }
     } catch (IOException e) {
-      // It has no bytes, and the lock ends with the process.
+      // The file is empty, and the lock is released when the process exits.
     }
     synchronized (SERVED_HERE) {
       SERVED_HERE.remove(folder);
     }
   }
 
-  /** A file, or what it was when it was received. */
+  /** Content in a file. The path is stale once the file has been claimed or published. */
   private record Bytes(Path file, long size) implements Content {
     @Override
     public InputStream open(long from, long count) throws IOException {
@@ -158,7 +159,7 @@ final class FolderStorage implements Storage {
     }
   }
 
-  /** The next bytes of a stream. */
+  /** A stream limited to a given number of bytes. */
   private static final class Bounded extends FilterInputStream {
     private long left;
 
@@ -221,13 +222,13 @@ final class FolderStorage implements Storage {
     }
   }
 
-  /** Completes the object that a description belongs to; false: there is none. */
+  /** Attaches a metadata file to its object. Returns false if no object matches. */
   private static boolean describe(Path file, Map<String, StoredObject> objects) throws IOException {
     Properties properties = new Properties();
     try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       properties.load(in);
     } catch (IllegalArgumentException e) {
-      return false; // cut short; its object was never there
+      return false; // truncated, so its object was never published
     }
     String key = properties.getProperty("key", "");
     StoredObject object = objects.get(key);
@@ -276,7 +277,7 @@ final class FolderStorage implements Storage {
       return bytes;
     } finally {
       if (bytes == null) {
-        Files.deleteIfExists(file); // on a full disk its beginning would take what is left
+        Files.deleteIfExists(file); // a partial file would use up the remaining disk space
       }
     }
   }

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The headers that are stored with an object, and come back with it. */
+/** The headers that are stored with an object and returned when it is read. */
 final class KeptHeaders {
   private static final String METADATA = "x-amz-meta-";
   private static final String CONTENT_TYPE = "content-type";
 
-  /** Of an object that has not said it: so nothing is to be remembered of most objects. */
+  /** The default content type. It is not stored, so most objects need no metadata. */
   private static final String TYPE_BY_DEFAULT = "application/octet-stream";
 
   private static final List<String> NAMES =
@@ -28,7 +28,7 @@ final class KeptHeaders {
 
   private KeptHeaders() {}
 
-  /** Those that a request brings, in small letters. */
+  /** Returns the request headers to store, with lowercase names. */
   static SortedMap<String, String> of(S3Request request) {
     SortedMap<String, String> kept = new TreeMap<>();
     for (Map.Entry<String, List<String>> header : request.headers().entrySet()) {
@@ -46,7 +46,7 @@ final class KeptHeaders {
     return kept;
   }
 
-  /** Bodies in signed chunks call that an encoding, which is undone on arrival. */
+  /** Removes {@code aws-chunked}, which is decoded on receipt, from a list of encodings. */
   private static String withoutTransfer(String encodings) {
     List<String> left = new ArrayList<>();
     for (String encoding : encodings.split(",")) {
@@ -57,7 +57,9 @@ final class KeptHeaders {
     return String.join(", ", left);
   }
 
-  /** Gives them back; a reader may ask for others by {@code response-content-type} and so on. */
+  /**
+   * Adds the stored headers to a response, with overrides such as {@code response-content-type}.
+   */
   static void answer(S3Request request, StoredObject object, S3Response response) {
     var unused = response.with(CONTENT_TYPE, TYPE_BY_DEFAULT);
     object.headers().forEach(response::with);

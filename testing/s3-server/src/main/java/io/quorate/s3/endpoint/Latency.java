@@ -10,14 +10,14 @@ import java.util.random.RandomGenerator;
  * ones, see {@code docs/object-stores.md}.
  */
 public enum Latency {
-  /** As fast as it goes. */
+  /** No added latency. */
   NONE(0, 0, 0, 0),
   /** Models S3 Standard: tens of milliseconds, tails of 100 to 200. */
   STANDARD(20, 120, 30, 160),
   /** Models S3 Express One Zone: single-digit milliseconds. */
   EXPRESS(4, 10, 5, 14);
 
-  /** Of the standard normal distribution: 1 of 100 values is beyond it. */
+  /** The 99th percentile of the standard normal distribution. */
   private static final double QUANTILE_99 = 2.326;
 
   private final double readMedianMs;
@@ -32,7 +32,7 @@ public enum Latency {
     this.write99Ms = write99Ms;
   }
 
-  /** Draws how long one request takes. */
+  /** Returns a random latency for one request. */
   long nanos(boolean write, RandomGenerator random) {
     double median = write ? writeMedianMs : readMedianMs;
     if (median == 0) {

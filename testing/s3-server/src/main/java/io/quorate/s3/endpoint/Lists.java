@@ -16,10 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/**
- * Lists of buckets, and of a bucket's objects: both versions of ListObjects, and
- * ListObjectVersions.
- */
+/** Implements ListBuckets, ListObjects, ListObjectsV2 and ListObjectVersions. */
 final class Lists {
   private static final int KEYS_MAX = 1000;
   private static final int BUCKETS_MAX = 10_000;
@@ -33,15 +30,15 @@ final class Lists {
     this.objects = objects;
   }
 
-  /** As documents have it. */
+  /** Formats a timestamp for an XML response. */
   static String time(Instant time) {
     return TIME.format(time);
   }
 
   /**
-   * Some of the keys, in order.
+   * One page of a listing, in key order.
    *
-   * @param last key or common prefix of this page; the next one begins after it
+   * @param last the page's last key or common prefix, after which the next page starts
    */
   private record Page(
       SortedMap<String, StoredObject> contents,
@@ -83,7 +80,7 @@ final class Lists {
     return end(xml, request, page);
   }
 
-  /** Each object has one version, which S3 calls null where versions are not kept. */
+  /** Lists versions. As in an unversioned S3 bucket, each object has one, with the ID "null". */
   S3Response versions(S3Request request) throws S3Error {
     Page page = page(request, request.parameter("key-marker"));
     Xml xml = begin("ListVersionsResult", request);
@@ -100,7 +97,7 @@ final class Lists {
     return end(xml, request, page);
   }
 
-  /** The buckets that were made, or hold objects. */
+  /** Lists the buckets that were created explicitly or contain objects. */
   S3Response buckets(S3Request request, Predicate<String> there) throws S3Error {
     String token = request.parameter("continuation-token");
     String after = token.isEmpty() ? "" : key(token);
@@ -142,7 +139,7 @@ final class Lists {
       int end = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
       String name = end < 0 ? key : key.substring(0, end + delimiter.length());
       if (!last.isEmpty() && ObjectTable.compare(name, last) <= 0) {
-        continue; // an earlier page has it, or it has the common prefix of the key before it
+        continue; // already listed on an earlier page or under a common prefix
       }
       if (contents.size() + commonPrefixes.size() == max) {
         return new Page(contents, commonPrefixes, max > 0, last);
@@ -208,7 +205,7 @@ final class Lists {
     return S3Response.document(200, xml.bytes());
   }
 
-  /** XML cannot hold all characters of keys: clients may ask for them in the form of URLs. */
+  /** URL-encodes a key if the client requests it, because XML cannot represent every character. */
   static String encoded(S3Request request, String key) {
     if (!request.has("encoding-type")) {
       return key;

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Objects in memory, which end with the server. */
+/** Stores objects in memory. They are lost when the server stops. */
 final class MemoryStorage implements Storage {
-  /** For the documents that clients send, which are no objects. */
+  /** Holds request bodies that are XML documents instead of object content. */
   static final MemoryStorage FOR_DOCUMENTS = new MemoryStorage();
 
-  /** Of one request. */
+  /** The maximum body size of one request. */
   private static final int BYTES_MAX = 256 << 20;
 
-  /** Bytes in the pieces in which they came. */
+  /** Content held as the byte arrays in which it was uploaded. */
   private record Pieces(List<byte[]> pieces, long size) implements Content {
     @Override
     public InputStream open(long from, long count) {
@@ -61,7 +61,7 @@ final class MemoryStorage implements Storage {
 
   @Override
   public @Nullable StoredObject find(String key) {
-    return null; // asked for only after a disk failed
+    return null; // called only after a disk failure
   }
 
   @Override

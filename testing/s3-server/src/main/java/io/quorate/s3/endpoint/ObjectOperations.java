@@ -69,7 +69,7 @@ final class ObjectOperations {
             "Content-Range", "bytes %s-%s/%s".formatted(range.first(), range.last(), size));
   }
 
-  /** The part that a request wants; null: all. */
+  /** Returns the requested range, or null for the whole object. */
   private static @Nullable ByteRange part(S3Request request, StoredObject object) throws S3Error {
     if (request.has("partNumber")) {
       ByteRange part = ByteRange.ofPart(request.parameter("partNumber"), object);
@@ -124,7 +124,7 @@ final class ObjectOperations {
     return S3Response.empty(204);
   }
 
-  /** Deletes several at once; each succeeds or fails by itself. */
+  /** Implements DeleteObjects. Each delete succeeds or fails independently. */
   S3Response deleteAll(S3Request request) throws S3Error {
     List<Map<String, String>> items = Xml.items(request.document(), "Object");
     if (items.size() - 1 > DELETES_MAX) {

@@ -17,12 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All objects, in the order of the bytes of their stored keys, which begin with the bucket and a
- * slash. Each look at an object, and each conditional change, is atomic for its key. Safe for
- * several threads.
+ * An index of all objects, sorted by the UTF-8 bytes of their stored keys ({@code bucket/key}).
+ * Reads and conditional writes are atomic per key. Thread-safe.
  */
 final class ObjectTable {
-  /** Holds always. */
+  /** A condition that always holds. */
   static final Condition NONE = present -> {};
 
   private static final int LOCKS = 1024;
@@ -44,28 +43,28 @@ final class ObjectTable {
     }
   }
 
-  /** What is done with an object while nobody changes it. */
+  /** An action that runs while an object's key is locked. */
   interface Look<T extends @Nullable Object> {
     /**
-     * Does it.
+     * Runs the action.
      *
-     * @param object null: there is none
+     * @param object the object, or null if it does not exist
      */
     T at(@Nullable StoredObject object) throws IOException, S3Error;
   }
 
-  /** What must hold of an object that is to be changed. */
+  /** A precondition for changing an object. */
   interface Condition {
     /**
-     * Checks it.
+     * Checks the precondition.
      *
-     * @param present null: there is none
-     * @throws S3Error if it does not hold
+     * @param present the current object, or null if there is none
+     * @throws S3Error if the precondition fails
      */
     void check(@Nullable StoredObject present) throws S3Error;
   }
 
-  /** Compares as S3 does, by UTF-8: Java would put what needs two chars before some others. */
+  /** Compares in UTF-8 byte order, as S3 does. Java's string order differs for surrogate pairs. */
   static int compare(String a, String b) {
     int length = Math.min(a.length(), b.length());
     for (int i = 0; i < length; i++) {
@@ -84,7 +83,7 @@ final class ObjectTable {
     return alone(key, () -> look.at(present(key)));
   }
 
-  /** Stores an object under a condition; it is durable on return if the storage is. */
+  /** Stores an object if the condition holds. With persistent storage, it is durable on return. */
   StoredObject put(
       String key, Received body, SortedMap<String, String> headers, Condition condition)
       throws S3Error {
@@ -108,7 +107,7 @@ final class ObjectTable {
         });
   }
 
-  /** Deletes an object under a condition. */
+  /** Deletes an object if the condition holds. */
   void delete(String key, Condition condition) throws S3Error {
     @Nullable StoredObject unused =
         alone(
@@ -131,14 +130,14 @@ final class ObjectTable {
   private @Nullable StoredObject judge(String key, Condition condition)
       throws IOException, S3Error {
     if (condition.equals(NONE)) {
-      return objects.get(key); // whose ETag nobody needs
+      return objects.get(key); // avoids computing the ETag
     }
     StoredObject present = present(key);
     condition.check(present);
     return present;
   }
 
-  /** A change failed half-way: what is there is the old object, the fresh one, or none. */
+  /** Updates the index after a failed change, which left the old object, the new one or neither. */
   private void lookAgain(String key, @Nullable StoredObject old, StoredObject fresh)
       throws IOException {
     StoredObject there = storage.find(key);
@@ -149,17 +148,17 @@ final class ObjectTable {
     }
   }
 
-  /** All stored keys of this moment. */
+  /** Returns a copy of all stored keys. */
   List<String> keys() {
     return List.copyOf(objects.keySet());
   }
 
-  /** The objects from a stored key on, as they change. */
+  /** Returns a live view of the objects starting at the given stored key. */
   NavigableMap<String, StoredObject> from(String key) {
     return objects.tailMap(key, true);
   }
 
-  /** Buckets that were made or hold objects, and since when. */
+  /** Returns the buckets that were created explicitly or contain objects, with creation times. */
   SortedMap<String, Instant> buckets() {
     SortedMap<String, Instant> found = new TreeMap<>(buckets);
     Map.Entry<String, StoredObject> next = objects.firstEntry();
@@ -196,12 +195,12 @@ final class ObjectTable {
             });
   }
 
-  /** Takes in what becomes an object, or a part of one. */
+  /** Receives the content of an object or part. */
   Received receive(InputStream in) throws S3Error {
     return guarded(() -> Received.from(in, storage));
   }
 
-  /** Content of a request that is to outlive it. */
+  /** Retains a request's content beyond the end of the request. */
   Content claim(Received body) throws S3Error {
     return guarded(() -> body.content().claim());
   }
@@ -210,7 +209,7 @@ final class ObjectTable {
     return guarded(() -> storage.join(parts));
   }
 
-  /** An object with its ETag; the first who asks for that of an old file reads all of it. */
+  /** Returns an object with its ETag. The first call for a preexisting file may read all of it. */
   private @Nullable StoredObject present(String key) throws IOException {
     StoredObject object = objects.get(key);
     if (object == null || object.etag() != null) {
@@ -224,7 +223,7 @@ final class ObjectTable {
     }
   }
 
-  /** Later than all before: two objects of a key are never taken for each other. */
+  /** Returns a strictly increasing timestamp, which distinguishes versions of the same key. */
   private Instant now() {
     return Instant.ofEpochMilli(
         newestMillis.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis())));

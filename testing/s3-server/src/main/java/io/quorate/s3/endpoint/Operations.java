@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds out what a request wants, and refuses what is not done here. */
+/** Routes requests to their operations and rejects unsupported features. */
 final class Operations {
-  /** Headers that ask for more than is done; each is the beginning of one or more. */
+  /** Name prefixes of headers that request unsupported features. */
   private static final List<String> NOT_IMPLEMENTED =
       List.of(
           "x-amz-copy-source-server-side-encryption",
@@ -67,7 +67,7 @@ final class Operations {
     }
   }
 
-  /** Refuses all parameters but some: each may ask for something that is not done. */
+  /** Rejects unknown query parameters, because they may request an unsupported feature. */
   private static void requireOnly(S3Request request, String... known) throws S3Error {
     Set<String> more = new TreeSet<>(request.query().keySet());
     more.removeAll(Set.of(known));

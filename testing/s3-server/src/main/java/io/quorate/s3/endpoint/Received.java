@@ -12,22 +12,22 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Content that was received, with its ETag: as at Amazon S3 it is the MD5 of the bytes, with which
- * tools compare their files.
+ * Received content and its ETag. As in Amazon S3, the ETag of a single upload is the MD5 of its
+ * bytes, which tools use to compare files.
  *
- * @param etag in quotes
- * @param parts sizes of the parts in which it came; empty: it came as one
+ * @param etag the ETag, in quotes
+ * @param parts the part sizes of a multipart upload, or empty for a single upload
  */
 record Received(Content content, String etag, List<Long> parts) {
 
-  /** Takes in all that a stream has. */
+  /** Reads a whole stream into storage. */
   static Received from(InputStream in, Storage storage) throws IOException, S3Error {
     DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
     Content content = storage.receive(digested);
     return new Received(content, quoted(digested.getMessageDigest().digest()), List.of());
   }
 
-  /** The ETag of all that a stream has. */
+  /** Reads a whole stream and returns its ETag. */
   static String etag(InputStream in) throws IOException {
     DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
     long unused = digested.transferTo(OutputStream.nullOutputStream());
@@ -42,7 +42,7 @@ record Received(Content content, String etag, List<Long> parts) {
     return HexFormat.of().parseHex(etag, 1, etag.length() - 1);
   }
 
-  /** As the header {@code Content-MD5} has it. */
+  /** Returns the MD5 in the format of the {@code Content-MD5} header. */
   String md5() {
     return Base64.getEncoder().encodeToString(md5Bytes());
   }

@@ -18,7 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** From HTTP to operations and back, through latency and faults. Safe for several threads. */
+/**
+ * Handles HTTP exchanges by running S3 operations with injected latency and faults. Thread-safe.
+ */
 final class RequestHandler implements HttpHandler {
   private final ObjectTable objects;
   private final Storage storage;
@@ -59,7 +61,7 @@ final class RequestHandler implements HttpHandler {
       try {
         request = S3Request.read(exchange, storage);
       } catch (EOFException e) {
-        // Cut in mid-request: what came is not the object, and nobody waits for an answer.
+        // The client disconnected mid-request. Drop the partial body and send no response.
         count("request.cut");
         return;
       } catch (IOException e) {
@@ -85,7 +87,7 @@ final class RequestHandler implements HttpHandler {
     }
   }
 
-  /** Executes a request as its fate has it. */
+  /** Handles a request with the fault chosen for it. */
   private S3Response through(S3Request request, Dice.Throw fate, String id) throws IOException {
     if (fate.fault() != Dice.Fault.NONE) {
       count("fault." + fate.fault().name().toLowerCase(Locale.ROOT).replace('_', '-'));
@@ -129,7 +131,7 @@ final class RequestHandler implements HttpHandler {
     }
   }
 
-  /** Answers without having executed anything. */
+  /** Returns an error response without executing the request. */
   private static S3Response refused(S3Request request, S3Error error, String id) {
     request.body().content().discard();
     return error(error, request.path(), id);

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An S3 server on the loopback interface. Conditional writes are atomic for each key; what a server
- * on a folder has answered as stored survives it. Signatures are not checked.
+ * An S3 server on the loopback interface. Conditional writes are atomic per key. When it is backed
+ * by a directory, acknowledged writes survive a restart. Signatures are not checked.
  */
 public final class S3Endpoint implements AutoCloseable {
   static {
-    // Without it each answer waits 40 ms for an acknowledgement that the client delays.
+    // Without TCP_NODELAY, each response waits 40 ms for the client's delayed ACK.
     if (System.getProperty("sun.net.httpserver.nodelay") == null) {
       System.setProperty("sun.net.httpserver.nodelay", "true");
     }
@@ -44,42 +44,42 @@ public final class S3Endpoint implements AutoCloseable {
   private final RequestHandler handler;
 
   /**
-   * What to serve, and how.
+   * Server options.
    *
-   * @param port of the loopback interface; 0: any that is free
-   * @param folder that holds the objects; null: they are in memory and end with the server
-   * @param buckets that exist; empty: every bucket that is asked for
+   * @param port the loopback port, or 0 for any free port
+   * @param folder the directory that holds the objects, or null to keep them only in memory
+   * @param buckets the buckets that exist, or empty to accept any bucket name
    */
   public record Options(
       int port, @Nullable Path folder, TreeSet<String> buckets, Latency latency, Faults faults) {
 
-    /** A quick and faultless server in memory, at any free port. */
+    /** An in-memory server on any free port, without added latency or faults. */
     public static final Options DEFAULT =
         new Options(0, null, new TreeSet<>(), Latency.NONE, Faults.NONE);
 
-    /** These options with another port. */
+    /** Returns a copy with the given port. */
     public Options withPort(int other) {
       return new Options(other, folder, buckets, latency, faults);
     }
 
-    /** These options with objects in a folder. */
+    /** Returns a copy that stores objects in the given directory. */
     public Options withFolder(Path other) {
       return new Options(port, other, buckets, latency, faults);
     }
 
-    /** These options with one bucket only. */
+    /** Returns a copy that serves only the given bucket. */
     public Options withBucket(String bucket) {
       TreeSet<String> one = new TreeSet<>();
       one.add(bucket);
       return new Options(port, folder, one, latency, faults);
     }
 
-    /** These options with other times. */
+    /** Returns a copy with the given latency model. */
     public Options withLatency(Latency other) {
       return new Options(port, folder, buckets, other, faults);
     }
 
-    /** These options with other faults. */
+    /** Returns a copy with the given faults. */
     public Options withFaults(Faults other) {
       return new Options(port, folder, buckets, latency, other);
     }
@@ -110,9 +110,9 @@ public final class S3Endpoint implements AutoCloseable {
   }
 
   /**
-   * Starts a server; it answers on return.
+   * Starts a server, which is ready for requests when this method returns.
    *
-   * @throws IOException if the port is taken or the folder cannot be used
+   * @throws IOException if the port is in use or the directory cannot be used
    */
   public static S3Endpoint start(Options options) throws IOException {
     List<HttpServer> servers = listen(options.port());
@@ -149,47 +149,47 @@ public final class S3Endpoint implements AutoCloseable {
       servers.add(
           HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(IPV6), same), BACKLOG));
     } catch (IOException e) {
-      // A machine without IPv6, where localhost is the other address only.
+      // Without IPv6, localhost resolves only to the IPv4 address.
     }
     return servers;
   }
 
-  /** Where it is. */
+  /** Returns the server's base URI. */
   public URI uri() {
     return URI.create("http://127.0.0.1:" + port());
   }
 
-  /** The port that it listens at. */
+  /** Returns the port that the server listens on. */
   public int port() {
     return servers.get(0).getAddress().getPort();
   }
 
   /**
-   * Requests by method and status ({@code put.200}, {@code get.304}, …), faults by name ({@code
-   * fault.lost}, …), and bytes.
+   * Returns counts of requests by method and status ({@code put.200}, {@code get.304}, …), faults
+   * by name ({@code fault.lost}, …) and bytes transferred.
    */
   public SortedMap<String, Long> counters() {
     return handler.counters();
   }
 
-  /** From now on these go wrong, whatever the options were. */
+  /** Sets the faults for subsequent requests, overriding the options. */
   public void setFaults(Faults faults) {
     handler.setFaults(faults);
   }
 
-  /** The objects that are there, each with its bucket before its key. */
+  /** Returns the names of all current objects as {@code bucket/key}. */
   public List<String> objectsNow() {
     return handler.keys();
   }
 
-  /** Ends; requests under way get no answer. */
+  /** Stops the server. In-flight requests get no response. */
   @Override
   public void close() {
     servers.forEach(server -> server.stop(0));
     late.shutdownNow();
     workers.shutdown();
     try {
-      // What has begun ends soon. Whoever opens the folder next must not find it changing.
+      // Wait for running requests, so that the directory does not change under its next user.
       boolean unused = workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -6,7 +6,7 @@ import io.quorate.s3.folder.ObjectFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 
-/** A request that ends in one of the errors of S3. */
+/** Thrown to fail a request with an S3 error response. */
 final class S3Error extends Exception {
   private final int status;
   private final String code;
@@ -46,7 +46,7 @@ final class S3Error extends Exception {
     return new S3Error(500, "InternalError", message);
   }
 
-  /** What a disk that failed means to a client. */
+  /** Maps a disk error to an S3 error. */
   static S3Error of(IOException e) {
     String reason = ObjectFiles.reason(e);
     if (ObjectFiles.isFull(e)) {

@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, taken apart.
+ * A parsed request.
  *
- * @param path as it came, for error documents
- * @param bucket empty: the request is about the server
- * @param key empty: the request is about the bucket
- * @param query without what signs the request, or is for the client's own use
+ * @param path the raw path, for error responses
+ * @param bucket the bucket, or empty for a service-level request
+ * @param key the object key, or empty for a bucket-level request
+ * @param query the query parameters, excluding signature and client-only parameters
  */
 record S3Request(
     String method,
@@ -34,14 +34,14 @@ record S3Request(
   private static final String BUCKETS_AS_HOSTS = ".localhost";
   private static final int WEEK_SECONDS = 604_800;
 
-  /** Parameters that name the operation for people, or sign it in the old way. */
+  /** Ignored parameters: the informational operation name and the legacy signature. */
   private static final Set<String> UNUSED =
       Set.of("x-id", "AWSAccessKeyId", "Signature", "Expires");
 
   /**
-   * Reads a request with its whole body.
+   * Reads a request and its whole body.
    *
-   * @param storage for what becomes an object or a part of one
+   * @param storage receives the body if it is an object or part
    */
   static S3Request read(HttpExchange exchange, Storage storage) throws IOException, S3Error {
     String path = exchange.getRequestURI().getRawPath();
@@ -80,7 +80,7 @@ record S3Request(
     return query.containsKey(parameter);
   }
 
-  /** A parameter of the query; empty: it is not there. */
+  /** Returns a query parameter, or an empty string if it is absent. */
   String parameter(String name) {
     return query.getOrDefault(name, "");
   }
@@ -97,12 +97,12 @@ record S3Request(
     return writes() && (header("If-Match") != null || header("If-None-Match") != null);
   }
 
-  /** The name of an object in the table of all buckets. */
+  /** Returns the object's key in the table shared by all buckets. */
   String storedKey() {
     return bucket + "/" + key;
   }
 
-  /** The body of a request that stores nothing. */
+  /** Returns the body of a request that carries a document instead of object content. */
   byte[] document() throws S3Error {
     try (InputStream in = body.content().open(0, body.content().size())) {
       return in.readAllBytes();
@@ -111,7 +111,7 @@ record S3Request(
     }
   }
 
-  /** Refuses versions: each object has one, which S3 calls null. */
+  /** Rejects every version ID except "null", the only version of an unversioned object. */
   static void requireOnlyVersion(String versionId) throws S3Error {
     if (!versionId.equals("null")) {
       throw new S3Error(404, "NoSuchVersion", "The specified version does not exist.");
@@ -134,7 +134,7 @@ record S3Request(
     return query;
   }
 
-  /** Any signature does, and for ever; but S3 would take a URL of such a time from nobody. */
+  /** Rejects an expiry period that S3 would reject. Signatures and expiry are not enforced. */
   private static void requireWithinAWeek(String seconds) throws S3Error {
     if (!seconds.matches("\\d{1,6}")
         || Integer.parseInt(seconds) < 1
@@ -146,7 +146,7 @@ record S3Request(
     }
   }
 
-  /** In a path, unlike in a query, a plus is a plus. */
+  /** Decodes a URL path, in which a plus sign is literal, unlike in a query. */
   static String decodePath(String raw) throws S3Error {
     return decode(raw.replace("+", "%2B"));
   }

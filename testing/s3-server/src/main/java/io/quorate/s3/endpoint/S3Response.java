@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One answer.
+ * An HTTP response.
  *
- * @param status 0: no answer at all, the connection is cut
- * @param length of the body
+ * @param status the status code, or 0 to close the connection without responding
+ * @param length the length of the body in bytes
  */
 record S3Response(int status, Map<String, String> headers, InputStream body, long length) {
 
-  /** Cuts the connection. */
+  /** Returns a marker that closes the connection without responding. */
   static S3Response none() {
     return empty(0);
   }

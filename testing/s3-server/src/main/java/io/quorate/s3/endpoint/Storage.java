@@ -9,42 +9,41 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where the bytes of objects are. Whoever calls for a key is the only one to do so. */
+/** Stores the content of objects. Callers must serialize calls for the same key. */
 interface Storage extends AutoCloseable {
 
-  /** What was there when the storage was opened, by stored key. */
+  /** Returns the objects that existed when the storage was opened, by stored key. */
   Map<String, StoredObject> objects() throws IOException;
 
-  /** What is there now under a key, without headers and ETag; null: nothing. */
+  /** Returns the current object without its headers and ETag, or null if there is none. */
   @Nullable StoredObject find(String key) throws IOException;
 
-  /** The buckets that were made, and when. */
+  /** Returns the explicitly created buckets and their creation times. */
   Map<String, Instant> buckets() throws IOException;
 
-  /** Takes bytes in; they need not survive the server yet. */
+  /** Reads a stream into temporary content, which need not be durable. */
   Content receive(InputStream in) throws IOException, S3Error;
 
-  /** One after the other, as new content; the parts stay what they are. */
+  /** Concatenates the parts into new content, leaving them unchanged. */
   Content join(List<Content> parts) throws IOException, S3Error;
 
   /**
-   * Makes an object of content that was received. It replaces what was there, and is durable on
-   * return.
+   * Durably stores received content as an object, replacing any existing one.
    *
-   * @return where its bytes are now
+   * @return the content at its final location
    */
   Content keep(String key, StoredObject fresh) throws IOException, S3Error;
 
-  /** Removes what was said about an object that is no more. */
+  /** Removes the metadata of a replaced or deleted object. */
   void forget(String key, StoredObject old);
 
-  /** Deletes an object; it stays away on return. */
+  /** Durably deletes an object. */
   void delete(String key, StoredObject old) throws IOException;
 
-  /** Remembers a bucket that may be empty. */
+  /** Records a bucket, so that it exists even when empty. */
   void makeBucket(String bucket) throws IOException;
 
-  /** Forgets a bucket. */
+  /** Removes the record of a bucket. */
   void removeBucket(String bucket) throws IOException;
 
   @Override

@@ -8,12 +8,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One object.
+ * An object and its metadata.
  *
- * @param etag in quotes; null: the MD5 of the bytes, which nobody has asked for yet
- * @param modified to the millisecond
- * @param headers that came with it and are given back, in small letters
- * @param parts sizes of the parts in which it came; empty: it came as one
+ * @param etag the quoted ETag, or null if the content's MD5 has not been computed yet
+ * @param modified the modification time, with millisecond precision
+ * @param headers the stored headers, with lowercase names
+ * @param parts the part sizes of a multipart upload, or empty for a single upload
  */
 record StoredObject(
     Content content,
@@ -32,7 +32,7 @@ record StoredObject(
     return new StoredObject(other, etag, modified, headers, parts);
   }
 
-  /** Whether there is more to remember than bytes and time, or an ETag that takes time to find. */
+  /** Returns true if a metadata file is needed: for headers, parts or an ETag slow to recompute. */
   boolean described() {
     return !headers.isEmpty() || !parts.isEmpty() || content.size() > QUICKLY_READ_BYTES;
   }

@@ -16,8 +16,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Objects that come in parts. An upload is forgotten when the server ends, what it came to is not.
- * Safe for several threads.
+ * Implements multipart uploads. Incomplete uploads are lost when the server stops, but completed
+ * ones are ordinary objects. Thread-safe.
  */
 final class Uploads {
   private static final int PART_NUMBER_MAX = 10_000;
@@ -28,7 +28,7 @@ final class Uploads {
   private final ObjectTable objects;
   private final ConcurrentSkipListMap<String, Upload> uploads = new ConcurrentSkipListMap<>();
 
-  /** Those that ended, with their ETags: whoever missed the answer asks again. */
+  /** The ETags of recently completed uploads, for clients that retry after a lost response. */
   private final Map<String, String> ended =
       Collections.synchronizedMap(
           new LinkedHashMap<>() {
@@ -44,7 +44,7 @@ final class Uploads {
 
   private record Part(Received body, Instant modified) {}
 
-  /** Guarded by itself, but for what never changes. */
+  /** An upload in progress. Its mutable state is guarded by its own monitor. */
   private static final class Upload {
     private final String bucket;
     private final String key;
@@ -165,7 +165,7 @@ final class Uploads {
     }
   }
 
-  /** The parts that the client names: in order, and large enough. */
+  /** Returns the parts that the client lists, after validating their ETags, order and sizes. */
   private static List<Part> chosen(Upload upload, List<Map<String, String>> items) throws S3Error {
     if (items.isEmpty()) {
       throw new S3Error(400, "MalformedXML", "an upload ends with at least one <Part>");
@@ -241,7 +241,7 @@ final class Uploads {
     }
   }
 
-  /** All uploads of a bucket that have not ended. */
+  /** Lists a bucket's uploads in progress. */
   S3Response list(S3Request request) {
     Xml xml =
         Xml.document("ListMultipartUploadsResult")

@@ -15,7 +15,7 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import javax.xml.stream.XMLStreamWriter;
 
-/** Writes a document of S3, element by element, and reads those that clients send. */
+/** Writes S3 XML responses element by element, and parses XML request bodies. */
 final class Xml {
   private static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
   private static final XMLOutputFactory OUTPUT = XMLOutputFactory.newDefaultFactory();
@@ -48,7 +48,7 @@ final class Xml {
     return new IllegalStateException("a document in memory cannot fail", e);
   }
 
-  /** Begins a document with its outermost element. */
+  /** Starts a document with the given root element. */
   static Xml document(String element) {
     return new Xml(element, NAMESPACE);
   }
@@ -80,7 +80,7 @@ final class Xml {
     }
   }
 
-  /** The type of the element that was opened last, as XML Schema has it. */
+  /** Sets {@code xsi:type} on the most recently opened element. */
   Xml type(String type) {
     try {
       out.writeNamespace("xsi", "http://www.w3.org/2001/XMLSchema-instance");
@@ -91,7 +91,7 @@ final class Xml {
     }
   }
 
-  /** An element with nothing but text. */
+  /** Writes an element that contains only text. */
   Xml text(String element, Object text) {
     try {
       out.writeStartElement(element);
@@ -103,12 +103,12 @@ final class Xml {
     }
   }
 
-  /** Who has made everything here. */
+  /** Writes the fixed owner of all buckets and objects. */
   Xml owner(String element) {
     return open(element).text("ID", "quorate").text("DisplayName", "quorate").close();
   }
 
-  /** Ends the document. */
+  /** Ends the document and returns its bytes. */
   byte[] bytes() {
     try {
       out.writeEndDocument();
@@ -120,10 +120,11 @@ final class Xml {
   }
 
   /**
-   * Reads a list that a client sends.
+   * Parses a list in a request body.
    *
-   * @param element that each item is in
-   * @return for each item the texts of its elements; before them those beside the items
+   * @param element the name of the element that encloses each item
+   * @return maps from element name to text: first for the elements outside any item, then one per
+   *     item
    */
   static List<Map<String, String>> items(byte[] document, String element) throws S3Error {
     List<Map<String, String>> items = new ArrayList<>();

@@ -1,13 +1,14 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: A small S3 server for development and tests, on which everyday tools work: it takes any
- * signature. Conditional writes are atomic, objects are in memory or in a folder, and it is slow
- * and faulty where that is wanted. What it does not do it refuses by name.
+ * Internal: A small S3 server for development and tests. It works with common S3 tools and accepts
+ * any signature. Conditional writes are atomic, objects are stored in memory or in a directory, and
+ * latency and faults can be injected. An unsupported feature is rejected with an error that names
+ * it.
  *
- * <p>{@link io.quorate.s3.endpoint.RequestHandler} takes requests from HTTP, {@link
- * io.quorate.s3.endpoint.Operations} finds out what they want, and {@link
- * io.quorate.s3.endpoint.ObjectTable} has the objects.
+ * <p>{@link io.quorate.s3.endpoint.RequestHandler} handles HTTP, {@link
+ * io.quorate.s3.endpoint.Operations} routes requests, and {@link
+ * io.quorate.s3.endpoint.ObjectTable} holds the objects.
  *
  * <p>Starting point: {@link io.quorate.s3.endpoint.S3Endpoint}.
  */
