@@ -23,32 +23,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of one replica, locked while it is open:
+ * The data directory of one replica, locked while it is open.
  *
  * <pre>
  * identity     format, group, node, incarnation, backend
  * lock         held by the process that uses the directory
  * marker       the sync marker, see docs/adr/0002-rocksdb-log.md
- * members      the group's members, and the starts of this one and of others
- * results      hashes of the latest results, to compare the next replay with
+ * members      the group's membership, and the recorded starts of this and other members
+ * results      hashes of the latest results, used to check the next replay
  * log/         entries and hard state, in RocksDB or in segment files
- * snapshots/   one file a snapshot
- * native/      RocksDB's native code, where temporary files cannot be written or executed
- * recovering/  all of these, while a replica is prepared whose disk was lost
+ * snapshots/   one file per snapshot
+ * native/      RocksDB's native library, if temporary files cannot be written or executed
+ * recovering/  staging area for all of the above while a replica recovers from a lost disk
  * </pre>
  *
- * <p>Every error is a {@link StorageFault} whose text names the path and what would mend it.
+ * <p>Every error is a {@link StorageFault} whose message gives the path and the fix.
  */
 public final class DataDirectory implements AutoCloseable {
   /**
-   * Directories open in this process. POSIX locks belong to the process, and closing any handle of
-   * the lock file would release them: a second opening must be refused before it touches the file.
+   * Directories open in this process. POSIX locks belong to the process, and closing any handle to
+   * the lock file releases them, so a second open must fail before it touches the file.
    */
   private static final Set<Path> OPEN_HERE = new HashSet<>();
 
   private static final String RECOVERING = "recovering";
 
-  /** What only a replica has put there. */
+  /** Names of the files that show that a replica has used the directory. */
   private static final List<String> OWN =
       List.of("identity", "log", "marker", "members", "snapshots");
 
@@ -65,19 +65,19 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the directory of a replica, creates it at the first start, and locks it. On return its
-   * identity is durable.
+   * Opens and locks a replica's directory, creating it on first start. The identity file is durable
+   * on return.
    *
-   * @param path of this replica alone, customarily {@code <data-dir>/<group>/<node>}
+   * @param path a directory used only by this replica, usually {@code <data-dir>/<group>/<node>}
    */
   public static DataDirectory open(Path path, GroupId group, NodeId node) {
     return open(path, group, node, null);
   }
 
   /**
-   * The same for the replica of a protocol: what another one wrote is refused.
+   * Opens and locks a replica's directory, rejecting one that a different backend created.
    *
-   * @param backend name of the protocol; null if it does not matter
+   * @param backend the backend's name, or null to skip the check
    */
   public static DataDirectory open(
       Path path, GroupId group, NodeId node, @Nullable String backend) {
@@ -105,16 +105,16 @@ public final class DataDirectory implements AutoCloseable {
                         + " put back backend = %s, or begin anew with another data-dir or group")
                     .formatted(path, made, backend, made));
           }
-          // The last process may have died, or failed, between a name in here and its sync.
+          // The previous process may have failed between creating a file and syncing the directory.
           DurableFiles.syncDirectory(path);
           return identity;
         });
   }
 
   /**
-   * Opens an existing directory to look at it; changes nothing but the lock.
+   * Opens an existing directory for inspection. Only the lock file is modified.
    *
-   * @param path of the replica, with {@code identity} in it
+   * @param path the replica's directory, which contains {@code identity}
    */
   public static DataDirectory openExisting(Path path) {
     if (!Files.isRegularFile(path.resolve("identity"))) {
@@ -126,16 +126,16 @@ public final class DataDirectory implements AutoCloseable {
     return lock(path, () -> readIdentity(path));
   }
 
-  /** Makes the files of a replica in an empty directory. */
+  /** Creates a replica's files in an empty directory. */
   interface Filler {
     void fill(Path draft);
   }
 
   /**
-   * Makes the directory of a replica that takes the place of one whose disk is lost. It may be the
-   * root of a volume and hold files of others, as {@code lost+found}. Everything is made in a
-   * directory inside, and moved from there with the identity last: until that is in its place no
-   * replica starts here.
+   * Creates the directory of a replica that has lost its disk. The directory may be the root of a
+   * volume and contain unrelated files such as {@code lost+found}. The files are staged in a
+   * subdirectory and then moved into place. The identity file is moved last, and no replica can
+   * start here until then.
    */
   static DataDirectory replaceLost(Path path, NodeId node, Filler filler) {
     try {
@@ -163,7 +163,7 @@ public final class DataDirectory implements AutoCloseable {
           for (Path made : DurableFiles.list(draft)) {
             String name = made.getFileName().toString();
             if (!name.equals("identity") && !name.equals("lock")) {
-              DurableFiles.delete(path.resolve(name)); // left by an attempt that was interrupted
+              DurableFiles.delete(path.resolve(name)); // left by an interrupted attempt
               DurableFiles.rename(made, path.resolve(name));
             }
           }
@@ -173,7 +173,10 @@ public final class DataDirectory implements AutoCloseable {
         });
   }
 
-  /** What fails leaves an empty draft: nobody is to begin here as if nothing had been tried. */
+  /**
+   * Fills the staging directory. On failure it is emptied but kept, so that a replica cannot
+   * mistake the data directory for a new one.
+   */
   private static void fill(Path draft, Filler filler) throws IOException {
     boolean filled = false;
     try {
@@ -188,7 +191,10 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Names what only a replica has put there; empty if one can be made there. */
+  /**
+   * Returns the names of the replica files in {@code path}, or none if a replica can be created
+   * there.
+   */
   static List<String> filesOfReplica(Path path) {
     boolean interrupted =
         Files.exists(path.resolve(RECOVERING)) && !Files.exists(path.resolve("identity"));
@@ -197,12 +203,11 @@ public final class DataDirectory implements AutoCloseable {
         : OWN.stream().filter(name -> Files.exists(path.resolve(name))).toList();
   }
 
-  /** To whom it belongs. */
+  /** Returns the identity of the replica that owns this directory. */
   public Identity identity() {
     return identity;
   }
 
-  /** The directory itself. */
   public Path path() {
     return path;
   }
@@ -227,7 +232,7 @@ public final class DataDirectory implements AutoCloseable {
     return path.resolve("snapshots");
   }
 
-  /** Releases the lock; the stores in it must be closed before. */
+  /** Releases the lock. The stores in this directory must be closed first. */
   @Override
   public void close() {
     try {
@@ -279,12 +284,12 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Says who has the lock; on a full disk it may remain unsaid. */
+  /** Writes the process ID to the lock file. Ignores a failure caused by a full disk. */
   private static void sign(RandomAccessFile file) throws IOException {
     byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
     try {
       file.seek(0);
-      file.write(pid); // over what stands there: a file that was emptied would need room anew
+      file.write(pid); // overwrite in place: a truncated file would need free space again
       file.setLength(pid.length);
     } catch (IOException e) {
       if (!DiskSpace.isFull(e)) {
@@ -305,7 +310,7 @@ public final class DataDirectory implements AutoCloseable {
         file.close();
       }
     } catch (IOException ignored) {
-      // What made the opening fail is thrown already and says more.
+      // The exception that made the open fail is already propagating and is more useful.
     }
   }
 
@@ -341,7 +346,7 @@ public final class DataDirectory implements AutoCloseable {
   private static Identity readIdentity(Path path) throws IOException {
     Path file = path.resolve("identity");
     try {
-      // Not readString: damaged bytes are for the checksum to find.
+      // Avoid readString, which throws on malformed input. The checksum reports corruption.
       return Identity.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
       throw new StorageFault(
@@ -351,7 +356,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** A fault of the file system as one sentence that says the mend. */
+  /** Converts a file system error to a fault whose message suggests a fix. */
   public static StorageFault cannotUse(Path path, String operation, IOException cause) {
     String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     String mend = "check the disk";

@@ -30,13 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots as files in the data directory, see {@link SnapshotFile}. RocksDB holds nothing of
- * them: the file system's rename is the one step that makes a snapshot exist.
+ * Stores snapshots as files in the data directory (see {@link SnapshotFile}). RocksDB is not
+ * involved: a snapshot is published by a single atomic rename.
  *
- * <p>Safe for several threads; a long {@link #save} does not hold up the others. Snapshots found on
- * disk are read and checked once, at the first {@link #list} or before it; a damaged one is named
- * in the log, left out of {@link #list}, and deleted by {@link #prune} as soon as a sound one is
- * there.
+ * <p>This class is thread-safe, and a long {@link #save} does not block other calls. Existing
+ * snapshots are verified once, no later than the first {@link #list}. A corrupt snapshot is logged,
+ * omitted from {@link #list}, and deleted by {@link #prune} once a valid one exists.
  */
 public final class DiskSnapshotStore implements SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSnapshotStore.class);
@@ -44,7 +43,9 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private static final String SAVING = ".saving";
   private static final String RECEIVING = ".receiving";
 
-  /** Names come from other replicas too: nothing that could leave the directory. */
+  /**
+   * Valid snapshot IDs. IDs also come from other replicas, so they must not allow path traversal.
+   */
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,199}");
 
   private static final Comparator<SnapshotRef> ORDER =
@@ -54,7 +55,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private final Set<String> saving = new HashSet<>();
   private final Map<String, Path> damaged = new LinkedHashMap<>();
 
-  /** Read to the end before the first {@link #list}, which need not read them again. */
+  /** Snapshots fully read before the first {@link #list}, which need not verify them again. */
   private final Set<SnapshotRef> proven = new HashSet<>();
 
   private @Nullable List<SnapshotRef> complete;
@@ -67,7 +68,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     this.directory = directory;
   }
 
-  /** Opens the snapshots in a data directory; what a crash left of unfinished ones is removed. */
+  /** Opens the snapshot store of a data directory and deletes the files of interrupted saves. */
   public static DiskSnapshotStore open(DataDirectory dataDirectory) {
     Path directory = dataDirectory.snapshots();
     try {
@@ -76,7 +77,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       for (Path abandoned : store.files(SAVING)) {
         Files.deleteIfExists(abandoned);
       }
-      // The last process may have died, or failed, between a name and its sync.
+      // The previous process may have failed between renaming a file and syncing the directory.
       DurableFiles.syncDirectory(directory);
       return store;
     } catch (IOException e) {
@@ -95,7 +96,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     return complete != null ? list() : scan(/* verify= */ false);
   }
 
-  /** Lists the complete files in ascending order, without those that turn out to be damaged. */
+  /** Lists the complete snapshots in ascending order, skipping those found to be corrupt. */
   private List<SnapshotRef> scan(boolean verify) {
     List<SnapshotRef> found = new ArrayList<>();
     try {
@@ -222,7 +223,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       add(snapshot);
       return snapshot.sizeBytes();
     } catch (IOException e) {
-      closeReceiving(); // what it wrote may not be on the disk: nothing goes on behind it
+      closeReceiving(); // its writes may not be on disk, so do not append to them
       if (DiskSpace.isFull(e)) {
         deleteQuietly(path);
       }
@@ -242,7 +243,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     if (current != null && same && offset > 0) {
       return current.writer;
     }
-    // What an earlier process received goes on; anything else is abandoned.
+    // Resume a transfer that an earlier process started. Discard all other partial files.
     boolean resumed = current == null && offset > 0 && Files.exists(path);
     if (current != null) {
       current.writer.close();
@@ -325,7 +326,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     }
   }
 
-  /** The sound snapshots, ascending; read and checked at the first call. */
+  /** Returns the valid snapshots in ascending order. The first call verifies them. */
   private List<SnapshotRef> complete() {
     requireOpen();
     List<SnapshotRef> known = complete;
@@ -337,7 +338,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     return known;
   }
 
-  /** What a file says of itself; null if it cannot be what it says. */
+  /** Returns a file's manifest, or null if it is corrupt or does not match the file name. */
   private @Nullable SnapshotRef described(Path path) throws IOException {
     try {
       SnapshotRef ref = SnapshotFile.readManifest(path);
@@ -400,7 +401,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     return directory.resolve(snapshot.id() + ending);
   }
 
-  /** Files of complete snapshots, sound or not. */
+  /** Lists the files of complete snapshots, including corrupt ones. */
   static List<Path> completeFiles(Path directory) throws IOException {
     return Files.isDirectory(directory) ? files(directory, COMPLETE) : List.of();
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** All that one replica keeps on disk: its directory, locked, with the log and the snapshots. */
+/** The on-disk state of one replica: its locked data directory, log and snapshots. */
 public final class DiskStorage implements AutoCloseable {
   private final DataDirectory directory;
   private final DurableLog log;
@@ -27,19 +27,19 @@ public final class DiskStorage implements AutoCloseable {
   }
 
   /**
-   * Opens the files of a replica, creates them at its first start. Blocks.
+   * Opens a replica's files, creating them on first start. This method blocks.
    *
-   * @throws io.quorate.core.port.LogStore.StorageFault they cannot be used; says why and what would
-   *     mend it
+   * @throws io.quorate.core.port.LogStore.StorageFault if the files cannot be used; the message
+   *     gives the cause and the fix
    */
   public static DiskStorage open(Path path, GroupId group, NodeId node, LogOptions options) {
     return open(path, group, node, null, options);
   }
 
   /**
-   * The same for the replica of a protocol: what another one wrote is refused.
+   * Opens a replica's files, rejecting those that a different backend created.
    *
-   * @param backend name of the protocol; null if it does not matter
+   * @param backend the backend's name, or null to skip the check
    */
   public static DiskStorage open(
       Path path, GroupId group, NodeId node, @Nullable String backend, LogOptions options) {
@@ -58,17 +58,20 @@ public final class DiskStorage implements AutoCloseable {
     }
   }
 
-  /** Names the files of a replica in a directory; empty: one can be made there. */
+  /**
+   * Returns the names of the replica files in {@code path}, or none if a replica can be created
+   * there.
+   */
   public static List<String> filesOfReplica(Path path) {
     return DataDirectory.filesOfReplica(path);
   }
 
   /**
-   * Makes the files of a replica that takes the place of one whose disk is lost. Blocks.
+   * Creates the files of a replica that has lost its disk. This method blocks.
    *
-   * @param fill writes into the stores what the replica must find at its first start
-   * @throws io.quorate.core.port.LogStore.StorageFault the directory holds files of a replica, or
-   *     cannot be used; says what to do
+   * @param fill writes the state that the replica needs on its first start
+   * @throws io.quorate.core.port.LogStore.StorageFault if the directory already contains replica
+   *     files or cannot be used; the message gives the fix
    */
   public static void replaceLost(
       Path path,
@@ -88,7 +91,7 @@ public final class DiskStorage implements AutoCloseable {
         .close();
   }
 
-  /** The directory, locked until {@link #close}. */
+  /** Returns the data directory, which stays locked until {@link #close}. */
   public DataDirectory directory() {
     return directory;
   }
@@ -109,22 +112,21 @@ public final class DiskStorage implements AutoCloseable {
     }
   }
 
-  /** What the replica remembers of its group. */
+  /** Returns the file in which the replica stores the group's membership. */
   public SmallFile members() {
     return new AtomicFile(directory.members(), /* sync= */ true);
   }
 
-  /** The log and the hard state. */
+  /** Returns the store for the log and the hard state. */
   public DurableLog log() {
     return log;
   }
 
-  /** The snapshots. */
   public DiskSnapshotStore snapshots() {
     return snapshots;
   }
 
-  /** Closes both stores and releases the directory; twice is harmless. */
+  /** Closes both stores and unlocks the directory. Idempotent. */
   @Override
   public synchronized void close() {
     if (closed) {

@@ -30,18 +30,19 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log and hard state of one replica: one synced group of changes a group of writes, in whatever
- * {@link LogFiles} are below, and a {@link SyncMarker} beside it that tells a lost end from one
- * that never was.
+ * The log and hard state of one replica. Each batch of writes is stored in the underlying {@link
+ * LogFiles} as one atomic, synced <em>write group</em>. A separate {@link SyncMarker} distinguishes
+ * a lost tail from one that was never written.
  *
- * <p>{@link #write} is called by one thread. Everything in a group is durable when it returns, and
- * nothing of it may be counted on when it throws: the store then refuses all further writes.
+ * <p>Only one thread may call {@link #write}. When it returns, the whole write group is durable. If
+ * it throws, none of the group may be relied on, and after a {@code StorageFault} the store rejects
+ * all further writes.
  */
 public final class DurableLog implements LogStore {
-  /** With less left for the log it takes nothing but what a replica promises. */
+  /** With less free space than this, the replica writes only hard state, such as votes. */
   private static final long RESERVE_LEAST_BYTES = 192 << 10;
 
-  /** Slots handed to {@link #read} are compared with these, which one thread writes. */
+  /** The log's bounds, against which {@link #read} checks its range. Written by one thread. */
   private volatile long baseSlot;
 
   private volatile long lastSlot;
@@ -52,7 +53,7 @@ public final class DurableLog implements LogStore {
   private final SyncMarker marker;
   private final SyncMarker.@Nullable Claim claimAtOpen;
 
-  /** Faulty since the start; what is found later is found again by each read. */
+  /** Slots found faulty at startup. Later corruption is not cached: each read detects it again. */
   private final ConcurrentSkipListSet<Long> faulty = new ConcurrentSkipListSet<>();
 
   private final DiskSpace space;
@@ -83,10 +84,10 @@ public final class DurableLog implements LogStore {
   }
 
   /**
-   * Opens the log in a data directory, creates it at the first start.
+   * Opens the log in a data directory, creating it on first start.
    *
-   * @param directory stays open at least as long as the log
-   * @throws StorageFault the log cannot be opened, or belongs to another directory
+   * @param directory must stay open at least as long as the log
+   * @throws StorageFault if the log cannot be opened or belongs to another directory
    */
   public static DurableLog open(DataDirectory directory, LogOptions options) {
     SyncMarker.@Nullable Claim claim;
@@ -103,7 +104,8 @@ public final class DurableLog implements LogStore {
                   .formatted(directory.log(), Mend.REPLACE));
         }
         if (!markerExists) {
-          // The marker comes first: a log without one has lost its marker.
+          // Create the marker first, so that a log without a marker always means that the marker
+          // was lost.
           SyncMarker.create(directory.marker());
           claim = SyncMarker.Claim.NOTHING;
         }
@@ -127,8 +129,9 @@ public final class DurableLog implements LogStore {
   }
 
   /**
-   * RocksDB stops at the first damage in its write-ahead log. If that lies before what is known to
-   * have been synced, and the marker knows nothing of what was lost, nobody does.
+   * Fails if synced writes were dropped that the marker does not cover. RocksDB stops replaying its
+   * write-ahead log at the first corrupt record. If that precedes data known to be synced and the
+   * marker is too old, there is no record of what was lost.
    */
   private static void checkNothingDropped(LogFiles files, SyncMarker.@Nullable Claim claim) {
     long found = files.sequence();
@@ -170,7 +173,7 @@ public final class DurableLog implements LogStore {
       try {
         marker.close();
       } catch (IOException ignored) {
-        // Nothing is lost with a file handle.
+        // Failing to close the handle loses no data.
       }
     }
   }
@@ -232,7 +235,7 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Puts back what the marker knows of the groups that were lost. */
+  /** Restores the state that the marker recorded for the lost write groups. */
   private void repair(TailVerdict verdict) {
     long keep = verdict.keepThrough();
     DurableWrite write =
@@ -255,7 +258,7 @@ public final class DurableLog implements LogStore {
       for (DurableWrite write : writes) {
         committed = Math.max(committed, write.committed());
         if (write.hardState() != null) {
-          memory = Memory.WHOLE; // for the protocol knows, and has written that down
+          memory = Memory.WHOLE; // the protocol now tracks any loss in its hard state
         }
       }
       witness();
@@ -270,7 +273,7 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Writes one group; false if there was nothing to write. */
+  /** Writes one write group. Returns false if there was nothing to write. */
   private boolean commit(List<DurableWrite> writes) {
     LogGroup next = new LogGroup(files, base, lastSlot, lastHash);
     long bytes =
@@ -328,7 +331,7 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Says beside the log what is synced by now. */
+  /** Records the latest synced state in the marker. */
   private void witness() {
     writeMarker(
         new SyncMarker.Claim(
@@ -386,12 +389,12 @@ public final class DurableLog implements LogStore {
     return size.bytes();
   }
 
-  /** What this store has done since it was opened; any thread may ask. */
+  /** Returns the counters accumulated since this store was opened. Thread-safe. */
   public LogMeter meter() {
     return meter;
   }
 
-  /** What the files below count by themselves, under their own names. */
+  /** Returns the engine-specific statistics of the underlying files. */
   public SortedMap<String, String> statistics() {
     return files.statistics();
   }

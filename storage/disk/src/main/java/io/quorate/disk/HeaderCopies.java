@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of the headers, read in order beside the entries. Damage to them ends nothing: a copy
- * that cannot be read is one that is not there.
+ * Reads header copies sequentially while the entries are scanned. Corruption does not stop the
+ * scan: an unreadable copy is treated as missing.
  */
 final class HeaderCopies {
   private static final int WINDOW = 1024;
@@ -24,7 +24,7 @@ final class HeaderCopies {
     this.db = db;
   }
 
-  /** The whole copy of the header of a slot; null if there is none. */
+  /** Returns the header copy of a slot, or null if there is no valid one. */
   @Nullable EntryHeader at(long slot) {
     if (slot < first || slot >= first + WINDOW) {
       fill(slot);
@@ -34,13 +34,13 @@ final class HeaderCopies {
   }
 
   /**
-   * Whether what stands in the place for the copy of the header that was last asked for is none.
+   * Returns true if the original header copy is corrupt. Valid only for the slot last looked up.
    */
   boolean isDamaged(long slot) {
     return damaged[(int) (slot - first)];
   }
 
-  /** The copy of the header of one slot, not read in order; null if there is no whole one. */
+  /** Reads one header copy by random access. Returns null if there is no valid one. */
   static @Nullable EntryHeader one(LogFiles db, long slot) {
     @Nullable EntryHeader copy = decoded(slot, db.header(slot));
     return copy == null ? decoded(slot, db.mendedHeader(slot)) : copy;

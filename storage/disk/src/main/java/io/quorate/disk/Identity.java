@@ -10,17 +10,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To whom a data directory belongs.
+ * Identifies the replica that owns a data directory.
  *
- * @param incarnation 32 hex digits drawn when the directory was made: a replica that lost its
- *     directory is another one, whatever its name
- * @param backend the protocol that wrote it; null if that is not known
+ * @param incarnation 32 random hex digits generated when the directory was created. A replica that
+ *     has lost its directory is a different replica, even if it has the same name.
+ * @param backend the backend that created the directory, or null if unknown
  */
 public record Identity(GroupId group, NodeId node, String incarnation, @Nullable String backend) {
   /** Version of the directory's layout. */
   static final int FORMAT = 1;
 
-  /** Text of the identity file: readable, with a checksum in its last line. */
+  /** Returns the human-readable content of the identity file. The last line is a checksum. */
   String toText() {
     String lines =
         "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n".formatted(FORMAT, group, node, incarnation)
@@ -29,9 +29,9 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
   }
 
   /**
-   * Reads the identity file.
+   * Parses the identity file.
    *
-   * @throws IllegalArgumentException the text is damaged or of another format; says what is wrong
+   * @throws IllegalArgumentException if the text is corrupt or has an unsupported format
    */
   static Identity parse(String text) {
     Map<String, String> fields = new LinkedHashMap<>();
@@ -57,7 +57,10 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
         fields.get("backend"));
   }
 
-  /** Earlier releases wrote the number in digits of the machine's language, which parse reads. */
+  /**
+   * Checks the format version. Earlier releases wrote it in locale-specific digits, which {@code
+   * parseInt} accepts.
+   */
   private static boolean isFormat(String format) {
     return format.chars().allMatch(Character::isDigit)
         && format.length() < 10

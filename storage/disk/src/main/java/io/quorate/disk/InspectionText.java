@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what {@link LogInspector} finds, a fact a line. */
+/** Prints the findings of {@link LogInspector}, one per line. */
 public final class InspectionText implements LogInspector.Visitor {
   private static final int HARD_STATE_BYTES_SHOWN = 64;
 

@@ -6,25 +6,25 @@ import io.quorate.disk.files.LogFiles;
 import java.nio.file.Path;
 
 /**
- * Keeps logs of a kind that needs a library, and is therefore in an artifact of its own; found with
- * {@link java.util.ServiceLoader}.
+ * A log implementation that needs a third-party library and therefore ships as a separate artifact.
+ * Engines are discovered with {@link java.util.ServiceLoader}.
  */
 public interface LogEngine {
 
-  /** The kind of its files. */
+  /** Returns the log format that this engine implements. */
   LogKind kind();
 
   /**
-   * Opens the files of a log, or makes them.
+   * Opens or creates a log.
    *
-   * @throws io.quorate.core.port.LogStore.StorageFault they cannot be used; says why
+   * @throws io.quorate.core.port.LogStore.StorageFault if the files cannot be used
    */
   LogFiles open(Path folder, LogOptions options);
 
   /**
-   * Opens the files of a log that there is, to look at them; changes nothing.
+   * Opens an existing log without modifying it.
    *
-   * @throws io.quorate.core.port.LogStore.StorageFault they cannot be read; says why
+   * @throws io.quorate.core.port.LogStore.StorageFault if the files cannot be read
    */
   LogFiles openReadOnly(Path folder);
 }

@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** The folder of a log: what it holds tells which kind of files it is kept in. */
+/** Detects the format of a log directory from its contents and opens it. */
 final class LogFolder {
   private LogFolder() {}
 
-  /** In what files the log is; null if there is none yet. */
+  /** Returns the log's format, or null if there is no log yet. */
   static @Nullable LogKind kindOf(Path path) {
     if (Files.exists(path.resolve("CURRENT"))) {
       return LogKind.ROCKSDB;
@@ -24,9 +24,9 @@ final class LogFolder {
   }
 
   /**
-   * Opens the files of a log, or makes them.
+   * Opens or creates a log.
    *
-   * @param claim what is known to have been synced; null if nothing is
+   * @param claim the last state known to be synced, or null if unknown
    */
   static LogFiles open(Path path, LogOptions options, SyncMarker.@Nullable Claim claim) {
     @Nullable LogKind found = kindOf(path);
@@ -46,7 +46,7 @@ final class LogFolder {
         : engine(path, kind).open(path, options);
   }
 
-  /** Opens the files of a log that there is, to look at them; changes nothing. */
+  /** Opens an existing log without modifying it. */
   static LogFiles openReadOnly(Path path, SyncMarker.@Nullable Claim claim) {
     return kindOf(path) == LogKind.SEGMENTS
         ? SegmentFiles.openReadOnly(path, sequenceOf(claim))

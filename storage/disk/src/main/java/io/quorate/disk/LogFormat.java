@@ -10,11 +10,11 @@ import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.LogBase;
 import java.util.Arrays;
 
-/** The few records beside the entries, each followed by its own CRC32C, in whatever files. */
+/** Encodes the log's metadata records for all engines. Each record ends with its own CRC32C. */
 final class LogFormat {
   private LogFormat() {}
 
-  /** The state of the log after a group of writes. */
+  /** The state of the log after a write group. */
   record Head(long group, long slot, ChainHash hash) {
     static final Head NONE = new Head(0, 0, ChainHash.ROOT);
   }
@@ -47,7 +47,7 @@ final class LogFormat {
     return new ByteWriter(record.length + 4).putRaw(record).putCrc32c().toBytes();
   }
 
-  /** Checks the checksum and takes it off. */
+  /** Verifies and strips the checksum. */
   static byte[] opened(byte[] sealed, String name) throws CorruptEntry {
     if (!Checksums.endsWithCrc32c(sealed)) {
       throw new CorruptEntry("checksum of the record \"" + name + "\" does not match");

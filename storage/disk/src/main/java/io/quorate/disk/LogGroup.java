@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one group put together, and the log as it will be after them. Whatever would leave
- * a log that cannot be proved later is refused here, before anything is written.
+ * Assembles one write group and tracks the resulting state of the log. A write that would make the
+ * log fail verification later is rejected before anything is written.
  */
 final class LogGroup {
   private final LogFiles db;
@@ -77,7 +77,9 @@ final class LogGroup {
     empty = false;
   }
 
-  /** Entries up to the new base stay where they are until their file is dropped: nobody asks. */
+  /**
+   * Advances the base. Entries up to it are no longer read, but remain until their file is dropped.
+   */
   private void rebase(LogChanges changes, LogBase next) {
     Check.that(next.slot() > base.slot(), "base moves from %s to %s", base.slot(), next.slot());
     if (next.slot() >= lastSlot) {
@@ -108,7 +110,7 @@ final class LogGroup {
     empty = false;
   }
 
-  /** H of a slot in the log, whose entry itself may be damaged. */
+  /** Returns the chain hash of a slot, even if its entry is corrupt. */
   private ChainHash hashOf(long slot) {
     if (!fresh.isEmpty() && slot >= fresh.getFirst().slot()) {
       return fresh.get((int) (slot - fresh.getFirst().slot())).hash();
@@ -144,7 +146,7 @@ final class LogGroup {
     return lastHash;
   }
 
-  /** The last hard state in the group; null if none was given. */
+  /** Returns the last hard state in the write group, or null if there is none. */
   byte @Nullable [] hardState() {
     return hardState;
   }

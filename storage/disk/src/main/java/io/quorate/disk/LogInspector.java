@@ -14,47 +14,47 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the data directory of a node that does not run, and verifies all of it: what the node
- * itself would check when it starts, and on beyond the first damage. Changes nothing but the lock,
- * which it holds meanwhile so that no node starts beside it.
+ * Verifies the data directory of a stopped node. It runs the node's startup checks but continues
+ * past the first corruption. It modifies only the lock file, and holds the lock so that no node can
+ * start during the inspection.
  */
 public final class LogInspector {
 
-  /** Gets what is found, in this order; entries and snapshots one by one. */
+  /** Receives the findings in the order in which the methods are declared. */
   public interface Visitor {
-    /** To whom the directory belongs. */
+    /** Reports the replica that owns the directory. */
     void identity(Identity identity);
 
-    /** The protocol's own record; null if there is none. */
+    /** Reports the protocol's hard state, or null if there is none. */
     void hardState(byte @Nullable [] hardState);
 
-    /** What stands before the first entry. */
+    /** Reports the position just before the first entry. */
     void base(LogBase base);
 
-    /** An entry, and what is wrong with it; null if it is sound. */
+    /** Reports an entry. {@code damage} is null if the entry is valid. */
     void entry(Entry entry, @Nullable String damage);
 
-    /** Slots without a readable entry. */
+    /** Reports a range of slots without readable entries. */
     void unreadable(long firstSlot, long lastSlot, String damage);
 
     /**
-     * The last group of writes that the marker knows to be synced, and the log's own last one; −1
-     * if there is no readable marker.
+     * Reports the last synced write group according to the marker, and the last one in the log. The
+     * marker's values are -1 if it is missing or unreadable.
      */
     void marker(long markerGroup, long markerSlot, long logGroup);
 
-    /** A complete snapshot, and what is wrong with it; null if it is sound. */
+    /** Reports a complete snapshot. {@code damage} is null if the snapshot is valid. */
     void snapshot(SnapshotRef snapshot, @Nullable String damage);
 
-    /** A snapshot file that is none. */
+    /** Reports a snapshot file whose manifest is invalid. */
     void unreadableSnapshot(Path file, String damage);
   }
 
   /**
-   * What follows from all that was found.
+   * The result of an inspection.
    *
-   * @param sound nothing is damaged and nothing that was synced is missing
-   * @param text one sentence
+   * @param sound true if nothing is corrupt and no synced data is missing
+   * @param text a one-sentence summary
    */
   public record Verdict(boolean sound, String text) {}
 
@@ -73,9 +73,9 @@ public final class LogInspector {
   }
 
   /**
-   * Reads and verifies everything. Blocks for as long as that takes.
+   * Reads and verifies the whole directory, blocking until done.
    *
-   * @throws StorageFault the directory is not one of a replica, or a node uses it
+   * @throws StorageFault if the directory is not a replica's data directory or is in use
    */
   public static Verdict inspect(Path path, Visitor visitor) {
     try (DataDirectory directory = DataDirectory.openExisting(path)) {
@@ -164,7 +164,7 @@ public final class LogInspector {
     } while (damage != null);
   }
 
-  /** Slots that cannot be read, unless the entries were put back elsewhere. */
+  /** Reports a range of slots as unreadable, except those that have a repaired entry. */
   private void acceptUnreadable(LogFiles db, LogFiles.Damage damage) {
     String cause = damage.cause();
     long first = damage.firstSlot();

@@ -2,10 +2,13 @@
 
 package io.quorate.disk;
 
-/** In what files a log is kept. The rules above them are the same; a log stays what it began as. */
+/**
+ * The on-disk format of a log. All formats follow the same recovery rules. An existing log cannot
+ * change its format.
+ */
 public enum LogKind {
   /** A RocksDB database. */
   ROCKSDB,
-  /** Preallocated files, each group of writes once. */
+  /** Preallocated segment files, in which data is written only once. */
   SEGMENTS
 }

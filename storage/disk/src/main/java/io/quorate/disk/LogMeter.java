@@ -5,9 +5,9 @@ package io.quorate.disk;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what a log store does. Written by the thread that writes; any thread may read. */
+/** Counters of a log store. The writer thread updates them, and any thread may read them. */
 public final class LogMeter {
-  /** The marker may lag behind the disk for this long before it gets a sync of its own. */
+  /** Time since the last marker sync after which the next write also syncs the marker. */
   private static final long MARKER_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final AtomicLong groups = new AtomicLong();
@@ -19,27 +19,27 @@ public final class LogMeter {
 
   LogMeter() {}
 
-  /** Groups of writes. */
+  /** Returns the number of write groups written. */
   public long groups() {
     return groups.get();
   }
 
-  /** Calls of fsync for the log and for its marker, without those that RocksDB does by itself. */
+  /** Returns the number of log and marker fsyncs, excluding RocksDB's background syncs. */
   public long syncs() {
     return syncs.get();
   }
 
-  /** How many of them were for the marker. */
+  /** Returns the number of marker fsyncs. */
   public long markerSyncs() {
     return markerSyncs.get();
   }
 
-  /** Entries appended. */
+  /** Returns the number of entries appended. */
   public long entries() {
     return entries.get();
   }
 
-  /** Bytes handed to the log; RocksDB writes them once more when they leave memory. */
+  /** Returns the bytes written to the log. RocksDB writes them again when it flushes a memtable. */
   public long bytes() {
     return bytes.get();
   }

@@ -7,16 +7,17 @@ import io.quorate.disk.segments.SegmentOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a log is kept.
+ * Storage options for a log.
  *
- * @param kind in what files; null: as the directory has it, {@link LogKind#SEGMENTS} in a new one
- * @param sync whether every group of writes is synced before it counts as durable; without it a
- *     group survives the death of the process but not that of the machine
- * @param memtableBytes how much of the log RocksDB gathers in memory before it writes a table file;
- *     also the size of one write-ahead log
- * @param recycledLogFiles how many retired files are kept to be overwritten, write-ahead logs or
- *     segments: a sync is cheaper in a file that does not grow
- * @param segmentBytes size of one segment
+ * @param kind the format, or null to use the existing log's format ({@link LogKind#SEGMENTS} for a
+ *     new log)
+ * @param sync whether each write group is synced before it counts as durable. If false, writes
+ *     survive a process crash but not a machine crash.
+ * @param memtableBytes the amount of data that RocksDB buffers before it writes a table file, and
+ *     the size of one write-ahead log
+ * @param recycledLogFiles the number of retired write-ahead logs or segments kept for reuse.
+ *     Syncing is cheaper if the file does not grow.
+ * @param segmentBytes the size of one segment
  */
 public record LogOptions(
     @Nullable LogKind kind,
@@ -24,10 +25,13 @@ public record LogOptions(
     long memtableBytes,
     int recycledLogFiles,
     long segmentBytes) {
-  /** Segments in a new directory, synced; memtables of 64 MiB, two recycled files, 64 MiB each. */
+  /**
+   * The defaults: segments for a new log, sync enabled, two recycled files, and 64 MiB memtables
+   * and segments.
+   */
   public static final LogOptions DEFAULT = new LogOptions(null, true, 64L << 20, 2, 64L << 20);
 
-  /** Refuses sizes that RocksDB would silently change, or that no segment can have. */
+  /** Rejects invalid segment sizes, and sizes that RocksDB would silently adjust. */
   public LogOptions {
     Check.that(memtableBytes >= 64 << 10, "memtable of %s bytes is too small", memtableBytes);
     Check.that(recycledLogFiles >= 0, "%s recycled log files", recycledLogFiles);
@@ -37,17 +41,17 @@ public record LogOptions(
         segmentBytes);
   }
 
-  /** The same in other files. */
+  /** Returns a copy with the given format. */
   public LogOptions withKind(LogKind other) {
     return new LogOptions(other, sync, memtableBytes, recycledLogFiles, segmentBytes);
   }
 
-  /** The same with memtables of another size. */
+  /** Returns a copy with the given memtable size. */
   public LogOptions withMemtableBytes(long bytes) {
     return new LogOptions(kind, sync, bytes, recycledLogFiles, segmentBytes);
   }
 
-  /** The same with segments of another size. */
+  /** Returns a copy with the given segment size. */
   public LogOptions withSegmentBytes(long bytes) {
     return new LogOptions(kind, sync, memtableBytes, recycledLogFiles, bytes);
   }

@@ -21,15 +21,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a log from its base to its end and proves it: every entry is whole by checksums and hashes,
- * in its place, and linked to the one before it; and the last is the one that the last group of
- * writes left there. An entry that is none of this is faulty if the copy of its header is, and
- * takes its place in the chain.
+ * Verifies a log from its base to its end. Every entry must have valid checksums and hashes, be in
+ * the right slot, and link to its predecessor. The last entry must match the head record of the
+ * last write group. If an entry fails these checks but its header copy passes, the slot is marked
+ * faulty and the copy takes its place in the hash chain.
  */
 final class LogProof {
-  /**
-   * What was found. All of it is proved; whether it is all there ever was, only the marker tells.
-   */
+  /** The verified contents of the log. Only the sync marker can show whether a tail is missing. */
   record Proven(
       LogBase base,
       LogFormat.Head head,
@@ -59,7 +57,10 @@ final class LogProof {
   private LogHead end;
   private @Nullable ChainHash hashAtWitness;
 
-  /** A copy of a header to be written anew; apart from the damage, if that is why. */
+  /**
+   * A header copy to rewrite. {@code apart} means that it replaces a bad copy and is stored
+   * separately.
+   */
   private record Completed(long slot, byte[] copy, boolean apart) {}
 
   private LogProof(
@@ -75,11 +76,10 @@ final class LogProof {
   }
 
   /**
-   * Proves the log, and completes the copies of its headers.
+   * Verifies the log and rewrites missing or corrupt header copies.
    *
-   * @param witnessSlot slot whose hash is asked for
-   * @throws StorageFault at the first thing that is not as it was written, and of which nothing
-   *     else tells what it was
+   * @param witnessSlot the slot whose hash is returned as {@code hashAtWitness}
+   * @throws StorageFault at the first corruption for which there is no redundant copy
    */
   static Proven of(LogFiles db, long tailBytesMax, long witnessSlot) {
     LogBase base = readBase(db);
@@ -159,7 +159,9 @@ final class LogProof {
     return true;
   }
 
-  /** Whether what follows a slot links to what the copy of its header says. */
+  /**
+   * Returns true if the next slot, or the head record for the last slot, links to this header copy.
+   */
   private boolean continues(long slot, EntryHeader copy) {
     if (slot == head.slot()) {
       return head.hash().equals(copy.hash());
@@ -196,7 +198,9 @@ final class LogProof {
     tailBytes = 0;
   }
 
-  /** Writes copies of headers that are missing, as in a log of an earlier release, or damaged. */
+  /**
+   * Writes the header copies that are corrupt or missing. Logs of earlier releases have no copies.
+   */
   private void complete() {
     if (completed.isEmpty()) {
       return;
@@ -226,7 +230,7 @@ final class LogProof {
     return entry;
   }
 
-  /** Decodes an entry, checks it by its checksums, and that it is the one of this slot. */
+  /** Decodes an entry and verifies its checksums and slot. */
   static Entry checked(long slot, byte[] frame) throws CorruptEntry {
     Entry entry = Entry.decode(frame);
     entry.verifyBody();
@@ -236,7 +240,7 @@ final class LogProof {
     return entry;
   }
 
-  /** The entry that was put back at a slot; null if there is none that the header confirms. */
+  /** Returns the repaired entry of a slot, or null if none matches the header copy. */
   static @Nullable Entry mended(LogFiles db, long slot, @Nullable EntryHeader copy) {
     byte @Nullable [] frame = db.mended(slot);
     if (frame == null || copy == null) {

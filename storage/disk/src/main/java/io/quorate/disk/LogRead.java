@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** One read of the log, beside a writer that may truncate and forget what is being read. */
+/**
+ * A single read of the log. The writer may concurrently truncate or compact the range being read.
+ */
 final class LogRead implements LogFiles.SlotVisitor {
   private static final int FAULTY_MAX = 4096;
 
@@ -26,9 +28,9 @@ final class LogRead implements LogFiles.SlotVisitor {
   private String why = "";
 
   /**
-   * A read that has found nothing yet.
+   * Starts a read.
    *
-   * @param knownFaulty slots that were found faulty before, whatever stands there
+   * @param knownFaulty slots previously found faulty, even if their current content looks valid
    */
   LogRead(LogFiles db, SortedSet<Long> knownFaulty, int bytesMax) {
     this.db = db;
@@ -36,7 +38,7 @@ final class LogRead implements LogFiles.SlotVisitor {
     this.bytesMax = bytesMax;
   }
 
-  /** What was read; the damage that ended it is thrown. */
+  /** Returns the entries read, or throws if the read ran into corrupt entries. */
   List<Entry> result() {
     if (!faulty.isEmpty()) {
       String sentence = LogProof.sentence(db, faulty.getFirst().slot(), why);
@@ -60,8 +62,7 @@ final class LogRead implements LogFiles.SlotVisitor {
         problem = String.valueOf(e.getMessage());
       }
     }
-    // What was put back comes first: what stands in its place may be an entry that is sound in
-    // itself.
+    // Prefer the repaired entry: the original location may hold a wrong entry with valid checksums.
     @Nullable EntryHeader copy = HeaderCopies.one(db, slot);
     @Nullable Entry entry = LogProof.mended(db, slot, copy);
     if (entry == null && suspect && frame != null) {
@@ -91,12 +92,12 @@ final class LogRead implements LogFiles.SlotVisitor {
 
   private boolean damaged(long slot, @Nullable EntryHeader copy, String problem) {
     if (slot <= LogProof.readBase(db).slot()) {
-      found.clear(); // the beginning was forgotten under our feet
+      found.clear(); // the prefix was compacted concurrently
       faulty.clear();
       return false;
     }
     if (slot > LogProof.readHead(db).slot()) {
-      return false; // the end was truncated under our feet
+      return false; // the tail was truncated concurrently
     }
     if (copy == null) {
       throw LogProof.damaged(db, slot, problem);

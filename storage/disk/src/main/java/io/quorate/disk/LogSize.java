@@ -9,9 +9,9 @@ import io.quorate.core.log.LogBase;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bytes of the entries between the base and the end of the log, four bytes of memory a slot. What
- * RocksDB could tell is the size of its files, which says little about a young log and nothing
- * about what was forgotten but not yet dropped. Written by one thread; any may ask for the sum.
+ * Tracks the total size of the entries after the log's base, using four bytes of memory per slot.
+ * RocksDB's file sizes are no substitute: they are inaccurate for a new log and include compacted
+ * entries that are not yet deleted. One thread updates the total, and any thread may read it.
  */
 final class LogSize {
   private int[] ring = new int[64];
@@ -24,7 +24,7 @@ final class LogSize {
     last = baseSlot;
   }
 
-  /** Follows a write that is durable. */
+  /** Updates the size after a durable write. */
   void follow(DurableWrite write) {
     if (write.truncateFrom() > 0) {
       truncateFrom(write.truncateFrom());

@@ -16,9 +16,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * One snapshot in one file: the stream in blocks, then the manifest. A complete file appears under
- * its name by a rename and disappears by one deletion, so there is no second place that could
- * disagree about which snapshots exist.
+ * The snapshot file format: the data in blocks, followed by the manifest. A snapshot is published
+ * by one rename and removed by one delete, so the directory is the only record of which snapshots
+ * exist.
  *
  * <pre>
  * block      4 bytes length, 4 bytes CRC32C of number and content, content: 1 MiB, the last shorter
@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 final class SnapshotFile {
-  /** Bytes of the stream in every block but the last. */
+  /** Data bytes in every block except the last. */
   static final int BLOCK_BYTES = 1 << 20;
 
   /** Length and checksum before each block. */
@@ -41,7 +41,7 @@ final class SnapshotFile {
 
   private SnapshotFile() {}
 
-  /** A snapshot file whose bytes are not what was written; says where. */
+  /** Thrown if a snapshot file is corrupt. The message gives the location. */
   static final class DamagedSnapshot extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -50,7 +50,7 @@ final class SnapshotFile {
     }
   }
 
-  /** Reads the manifest at the end of a complete file and checks that the length fits. */
+  /** Reads the manifest at the end of a complete file and checks it against the file length. */
   static SnapshotRef readManifest(Path path) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
       long length = file.length();
@@ -109,7 +109,7 @@ final class SnapshotFile {
     return block;
   }
 
-  /** Writes one block where it belongs. */
+  /** Writes one block at the offset for its number. */
   static void writeBlock(RandomAccessFile file, long number, byte[] block, int length)
       throws IOException {
     byte[] header = new byte[BLOCK_HEADER_BYTES];
@@ -120,7 +120,7 @@ final class SnapshotFile {
     file.write(block, 0, length);
   }
 
-  /** Writes manifest and trailer behind the last block; the file is complete but not synced. */
+  /** Completes the file by writing the manifest and trailer after the last block. Does not sync. */
   static void writeManifest(RandomAccessFile file, SnapshotRef ref) throws IOException {
     byte[] manifest = encode(ref);
     byte[] trailer = new byte[TRAILER_BYTES];
@@ -134,7 +134,7 @@ final class SnapshotFile {
     file.setLength(end + manifest.length + TRAILER_BYTES);
   }
 
-  /** How many blocks a stream of this length has. */
+  /** Returns the number of blocks in a stream of the given length. */
   static long blocksOf(long sizeBytes) {
     return (sizeBytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
   }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream of a snapshot: checks each block before it hands out a byte of it, and the hash of the
- * whole at the end. Goes on while the file is deleted beside it.
+ * Reads a snapshot, verifying each block before returning any of it and the overall hash at the
+ * end. Reading continues to work if the file is deleted concurrently.
  */
 final class SnapshotReader extends BlockInputStream {
   private final Path path;

@@ -15,15 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes the stream of a snapshot into a file that nobody lists yet, block by block.
+ * Writes a snapshot to a temporary file, block by block.
  *
- * <p>It syncs every few blocks: one sync of a large file at the end would hold up those of the log
- * for as long as it takes, because a file system commits them together.
+ * <p>The file is synced every few blocks. One large sync at the end would stall the log's syncs,
+ * because the file system commits them together.
  */
 final class SnapshotWriter extends OutputStream {
   private static final int BLOCKS_PER_SYNC = 8;
 
-  /** Which part of what commands leave alone a snapshot leaves alone, too: the log lives on it. */
+  /** A snapshot must leave {@code 1 / PART_KEPT} of the reserved disk space free for the log. */
   private static final int PART_KEPT = 4;
 
   private final Path path;
@@ -40,7 +40,7 @@ final class SnapshotWriter extends OutputStream {
     this.space = new DiskSpace(path);
   }
 
-  /** Begins a file, or begins it anew. */
+  /** Creates the file, or truncates it if it exists. */
   static SnapshotWriter begin(Path path) throws IOException {
     RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
     file.setLength(0);
@@ -48,9 +48,9 @@ final class SnapshotWriter extends OutputStream {
   }
 
   /**
-   * Goes on behind the whole blocks that are sound in a file left by an earlier process. Those that
-   * the last of its syncs was for are written again: if it failed they may stand in memory alone,
-   * and no later sync would write them.
+   * Resumes after the last valid full block of a file left by an earlier process. The last batch of
+   * blocks is rewritten: if its sync failed, the blocks may exist only in the page cache, and no
+   * later sync would write them.
    */
   static SnapshotWriter resume(Path path, long sizeBytes) throws IOException {
     return resume(path, new RandomAccessFile(path.toFile(), "rw"), sizeBytes);
@@ -71,7 +71,7 @@ final class SnapshotWriter extends OutputStream {
         writer.blocks++;
       }
     } catch (SnapshotFile.DamagedSnapshot ignored) {
-      // Where the last process stopped, or what a power loss left of it: overwritten next.
+      // The previous process stopped here, or a power loss tore this block. It is overwritten next.
     }
     long number = writer.blocks - sinceSync.size();
     for (byte[] block : sinceSync) {
@@ -80,7 +80,7 @@ final class SnapshotWriter extends OutputStream {
     return writer;
   }
 
-  /** Bytes of the stream so far. */
+  /** Returns the number of data bytes written so far. */
   long position() {
     return blocks * SnapshotFile.BLOCK_BYTES + filled;
   }
@@ -119,7 +119,7 @@ final class SnapshotWriter extends OutputStream {
     }
   }
 
-  /** Ends the stream. Nothing more may be written. Returns the hash of all of it. */
+  /** Ends the stream and returns its hash. No further writes are allowed. */
   byte[] finish() throws IOException {
     if (filled > 0) {
       writeBlock();
@@ -127,7 +127,7 @@ final class SnapshotWriter extends OutputStream {
     return digest.digest();
   }
 
-  /** Adds the manifest and gives the file its final name; all of it is durable on return. */
+  /** Appends the manifest and renames the file to its final name. Both are durable on return. */
   void publish(SnapshotRef ref, Path finalPath) throws IOException {
     SnapshotFile.writeManifest(file, ref);
     file.getFD().sync();
@@ -135,7 +135,7 @@ final class SnapshotWriter extends OutputStream {
     DurableFiles.rename(path, finalPath);
   }
 
-  /** Closes the file as it is. */
+  /** Closes the file without flushing or publishing it. */
   @Override
   public void close() throws IOException {
     file.close();

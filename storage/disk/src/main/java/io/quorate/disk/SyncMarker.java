@@ -14,38 +14,37 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The witness beside the log: a small file that says which group of writes was the last one known
- * to be synced, and what the log and the hard state were after it.
+ * A small file, separate from the log, that records the last write group known to be synced and the
+ * log head and hard state after it.
  *
- * <p>RocksDB may drop the end of its write-ahead log when it opens, without an error, and segment
- * files have no end but the one that can be read. The marker is written after a group is synced and
- * before anyone hears of it; so a log that ends before the marker has lost what others may count
- * on. An old marker is a weaker statement but still a true one: that is why it needs no sync of its
- * own for every group.
+ * <p>RocksDB may silently drop the tail of its write-ahead log on open, and a segment log simply
+ * ends at the last readable group. The marker is written after a group is synced and before it is
+ * acknowledged, so a log that ends before the marker has lost data that other replicas may rely on.
+ * A stale marker is still a valid lower bound, so it need not be synced for every group.
  *
- * <p>Two records are overwritten in turn, so that a torn write leaves the other one:
+ * <p>Two records are overwritten alternately, so that one survives a torn write:
  *
  * <pre>
  * offset  bytes
  *      0      8  "QRTMARK1"
- *      8      8  serial of the record; the higher one counts
- *     16      8  group
+ *      8      8  serial number of the record; the higher one wins
+ *     16      8  write group number
  *     24      8  last slot of the log
  *     32     16  H(last slot)
- *     48      8  ordinal of the last change of the log's files after the group
- *     56      8  0 if the replica has forgotten nothing, −1 if it may have forgotten even its promises,
- *                else entries at the end of its log
- *     64      4  length of the hard state; −1 if there is none, −2 if it is too long to be kept here
+ *     48      8  sequence number of the log files after the group
+ *     56      8  0 if nothing was lost, −1 if even promises may have been lost,
+ *                any positive value if the tail of the log was lost
+ *     64      4  length of the hard state; −1 if there is none, −2 if it is too long to store
  *     68         hard state
- *                CRC32C of all of it, 4 bytes
- *                last slot noted as committed, 8 bytes
- *                CRC32C of the serial and that slot, 4 bytes
+ *                CRC32C of all of the above, 4 bytes
+ *                last slot recorded as committed, 8 bytes
+ *                CRC32C of the serial number and that slot, 4 bytes
  * </pre>
  *
- * <p>The first release knows nothing of the last two and leaves them as they were: the serial tells
- * that they are not of its record.
+ * <p>The first release does not write the last two fields and leaves the old bytes in place. Their
+ * checksum covers the serial number, so such stale values are detected.
  *
- * <p>Not safe for several threads.
+ * <p>This class is not thread-safe.
  */
 final class SyncMarker implements AutoCloseable {
   /** Longest hard state that is copied here. */
@@ -59,18 +58,17 @@ final class SyncMarker implements AutoCloseable {
   private static final long MAGIC = 0x314b52414d545251L;
 
   /**
-   * What the marker says.
+   * The contents of a marker record.
    *
-   * @param group last group of writes known to be synced; 0 before the first
-   * @param slot last slot of the log after it
+   * @param group the last write group known to be synced, or 0 before the first
+   * @param slot the last slot of the log after that group
    * @param hash H(slot)
-   * @param sequence ordinal of the last change of the log's files after it
-   * @param memory what the replica had forgotten when it last started, unless the protocol has
-   *     written since that it knows
-   * @param hardState the protocol's record after that group; null if there was none, or if it was
-   *     too long
+   * @param sequence the sequence number of the log files after that group
+   * @param memory the data loss detected at the last start; reset once the protocol writes a hard
+   *     state
+   * @param hardState the hard state after that group, or null if there was none or it was too long
    * @param hardStateKnown false if the hard state was too long to be copied
-   * @param committed last slot noted as committed; 0 if none was
+   * @param committed the last slot recorded as committed, or 0 if none
    */
   record Claim(
       long group,
@@ -81,7 +79,7 @@ final class SyncMarker implements AutoCloseable {
       byte @Nullable [] hardState,
       boolean hardStateKnown,
       long committed) {
-    /** What stands in a marker before the first write. */
+    /** The marker's contents before the first write. */
     static final Claim NOTHING = new Claim(0, 0, ChainHash.ROOT, 0, Memory.WHOLE, null, true, 0);
 
     Claim withMemory(Memory other) {
@@ -98,22 +96,24 @@ final class SyncMarker implements AutoCloseable {
     this.serial = serial;
   }
 
-  /** Makes a marker that claims nothing; durable on return. */
+  /** Durably creates the marker for an empty log. */
   static void create(Path path) throws IOException {
     byte[] bytes = new byte[2 * RECORD_STRIDE];
     encode(Claim.NOTHING, 1, bytes);
     DurableFiles.replace(path, bytes);
   }
 
-  /** What a marker claims; null if there is none or neither record can be read. */
+  /**
+   * Returns the newest valid record, or null if the file is missing or both records are corrupt.
+   */
   static @Nullable Claim read(Path path) throws IOException {
     return Files.isRegularFile(path) ? newest(Files.readAllBytes(path)).claim : null;
   }
 
-  /** Opens a marker for writing; both records may be damaged, they will be overwritten. */
+  /** Opens a marker for writing. Corrupt records are tolerated and will be overwritten. */
   static SyncMarker open(Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
-      // Without a record: the marker must count as lost until the log has been recovered.
+      // Write no record: the marker must count as lost until the log has been recovered.
       DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);
     }
     byte[] bytes = Files.readAllBytes(path);
@@ -126,7 +126,8 @@ final class SyncMarker implements AutoCloseable {
   }
 
   /**
-   * Replaces the older record. Survives the death of the process; a power loss only once synced.
+   * Overwrites the older record. The new record survives a process crash, but survives a power loss
+   * only after a sync.
    */
   void write(Claim claim) throws IOException {
     int hard = claim.hardState == null ? 0 : claim.hardState.length;
@@ -188,8 +189,7 @@ final class SyncMarker implements AutoCloseable {
   private static long number(Memory memory) {
     return switch (memory) {
       case WHOLE -> 0;
-      case END_LOST ->
-          Long.MAX_VALUE; // the first release takes it for a slot that is never reached
+      case END_LOST -> Long.MAX_VALUE; // the first release reads this as an unreachable slot
       case PROMISES_LOST -> -1;
     };
   }

@@ -10,23 +10,23 @@ import io.quorate.disk.files.Mend;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows from the log that was found and the marker beside it.
+ * The result of comparing the recovered log with its sync marker.
  *
- * <p>The files give back a prefix of the groups that were written. If it reaches the marker's
- * group, nothing that was synced is missing, as far as the marker knows. If it does not, groups are
- * lost: the hard state of the last one is put back from the marker; and the head is uncertain,
- * unless the log of that group is there all the same, proved by its hash. The length of the log
- * proves nothing: if a lost group had truncated it, the truncated entries are back.
+ * <p>The files yield a prefix of the write groups. If the prefix reaches the marker's group, no
+ * synced data is known to be missing. Otherwise groups were lost, and the hard state is restored
+ * from the marker. The log head is then uncertain, unless the log still has the marker's hash at
+ * the marker's slot. The log's length is no evidence: if a lost group truncated the log, the
+ * truncated entries have reappeared.
  *
- * <p>The head stays uncertain, at every start, until the protocol has written a hard state: with
- * that it remembers for itself what it still has to get back. How long the log is by then says
- * nothing: the marker may be older than what was lost.
+ * <p>The head stays uncertain across restarts until the protocol writes a hard state, in which it
+ * tracks what it still has to recover. Regaining the old length is not enough, because the marker
+ * may be older than the lost writes.
  *
- * @param group number of the last group; the next one gets one more
- * @param hardState what the protocol must go on from
- * @param keepThrough last slot to keep: beyond it stand entries that a lost group had truncated
- * @param memory whether the replica may have told others more than it has
- * @param repairs whether the database must be brought up to this verdict
+ * @param group the number of the last write group; the next one is {@code group + 1}
+ * @param hardState the hard state from which the protocol must resume
+ * @param keepThrough the last slot to keep; later entries were truncated by a lost group
+ * @param memory whether the replica may have acknowledged data that it no longer has
+ * @param repairs whether the log must be updated to match this result
  */
 record TailVerdict(
     long group, byte @Nullable [] hardState, long keepThrough, Memory memory, boolean repairs) {

@@ -7,49 +7,53 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * How much room the disk below a folder has, and how much of it commands leave alone: for
- * snapshots, which make room, and for the little that a group without room still writes.
+ * Reports the free space on a disk and how much of it is reserved. Commands may not use the
+ * reserve. It is for snapshots, which free up space, and for the few writes that a group still
+ * makes when its disks are full.
  *
- * <p>A disk that tells nothing of itself has room until a write says otherwise.
+ * <p>If the file system does not report its size, space is assumed to be available until a write
+ * fails.
  */
 public final class DiskSpace {
-  /** Left alone by commands; less on small disks. */
+  /** Space that commands may not use. Small disks reserve less. */
   private static final long KEPT_BYTES_MAX = 64L << 20;
 
-  /** What may be under way when commands begin to be refused; less on small disks. */
+  /**
+   * Headroom for writes still in flight when commands start to be rejected. Small disks use less.
+   */
   private static final long MARGIN_BYTES_MAX = 16L << 20;
 
-  /** No more than this part of a disk for each of the two. */
+  /** The reserve and the margin are each limited to {@code 1 / PART} of the disk. */
   private static final int PART = 12;
 
   private final File folder;
 
-  /** The disk that a folder is on. */
+  /** Measures the disk that contains the given directory. */
   public DiskSpace(Path folder) {
     this.folder = folder.toFile();
   }
 
-  /** Bytes that can be written now; {@link Long#MAX_VALUE} if nobody can tell. */
+  /** Returns the free bytes, or {@link Long#MAX_VALUE} if unknown. */
   public long free() {
     return folder.getTotalSpace() <= 0 ? Long.MAX_VALUE : folder.getUsableSpace();
   }
 
-  /** Bytes that commands may still take; 0 when they have taken all of theirs. */
+  /** Returns the free bytes outside the reserve, or 0 if there are none. */
   public long forCommands() {
     return Math.max(0, free() - kept());
   }
 
-  /** Bytes that commands leave alone. */
+  /** Returns the size of the reserve in bytes. */
   public long kept() {
     return Math.min(KEPT_BYTES_MAX, folder.getTotalSpace() / PART);
   }
 
-  /** Bytes that must be there for commands, or further ones are refused. */
+  /** Returns the number of bytes that must be available to commands for new ones to be accepted. */
   public long margin() {
     return Math.min(MARGIN_BYTES_MAX, folder.getTotalSpace() / PART);
   }
 
-  /** Whether an operation failed because the disk, or a user's part of it, is full. */
+  /** Returns true if an operation failed because the disk is full or a quota is exceeded. */
   public static boolean isFull(IOException e) {
     String message = String.valueOf(e.getMessage());
     return message.contains("No space left") || message.contains("quota exceeded");

@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Files and names that survive a power loss. Streams rather than channels where bytes are written:
- * an interrupt closes a channel, and a closed channel looks like a failed disk.
+ * File operations that survive a power loss. Data is written through streams because an interrupt
+ * closes a channel, which would look like a disk failure.
  */
 public final class DurableFiles {
   private DurableFiles() {}
 
-  /** Creates or replaces a file: after a crash it has all of the old bytes or all of the new. */
+  /**
+   * Atomically creates or replaces a file. After a crash it has either the old or the new content.
+   */
   public static void replace(Path file, byte[] bytes) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try (FileOutputStream out = new FileOutputStream(fresh.toFile())) {
@@ -30,13 +32,13 @@ public final class DurableFiles {
     rename(fresh, file);
   }
 
-  /** Gives a file, whose bytes are durable, its final name; the name is durable on return. */
+  /** Durably renames a file. Its content must already be synced. */
   public static void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     syncDirectory(directoryOf(to));
   }
 
-  /** Creates a directory and those above it; their names are durable on return. */
+  /** Durably creates a directory and any missing parents. */
   public static void createDirectories(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
@@ -51,14 +53,14 @@ public final class DurableFiles {
     }
   }
 
-  /** What is in a directory, by name. */
+  /** Lists a directory, sorted by name. */
   public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.sorted().toList();
     }
   }
 
-  /** Deletes a file, or a directory with all in it, if it exists. */
+  /** Recursively deletes a file or directory, if it exists. */
   public static void delete(Path path) throws IOException {
     if (!Files.exists(path)) {
       return;
@@ -70,7 +72,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Makes the names in a directory durable. */
+  /** Makes a directory's entries durable. */
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

@@ -3,28 +3,30 @@
 package io.quorate.disk.files;
 
 /**
- * One group of changes to the files of a log, all or nothing, in order. Only valid within {@link
- * LogFiles#write}. Arrays that are handed in are not changed afterwards by anybody.
+ * The changes in one write group, applied atomically and in order. An instance is valid only during
+ * {@link LogFiles#write}. Arrays passed in must not be modified afterwards.
  */
 public interface LogChanges {
   /** Replaces a record. */
   void putRecord(LogRecord record, byte[] value);
 
-  /** Puts an entry behind the last one, or behind a base beyond it. */
+  /** Appends an entry after the last one, or after the base if that is beyond the last entry. */
   void putEntry(long slot, byte[] frame);
 
-  /** Puts the copy of the header of an entry, in a place of its own. */
+  /** Stores a copy of an entry's header separately from the entry. */
   void putHeader(long slot, byte[] copy);
 
-  /** Puts back an entry whose frame is damaged, apart from the damage. */
+  /** Stores a repaired entry separately from the corrupt original. */
   void putMended(long slot, byte[] frame);
 
-  /** Puts back the copy of a header that is damaged, apart from the damage. */
+  /** Stores a repaired header copy separately from the corrupt original. */
   void putMendedHeader(long slot, byte[] copy);
 
-  /** Deletes the entries of a range that reaches to the end of the log, and all that is theirs. */
+  /** Deletes a suffix of the log, including its header copies and repairs. */
   void truncate(long from, long through);
 
-  /** The log now begins behind {@code slot}: nobody asks for what was put back up to it. */
+  /**
+   * Records that the log now starts after {@code slot}. Repairs up to that slot may be discarded.
+   */
   void forgetThrough(long slot);
 }

@@ -7,30 +7,29 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files that hold a log: entries and copies of their headers by slot, apart from each other so that
- * damage to one leaves the other; a few records; and what was put back in the place of damage. They
- * know nothing of what is in them, and check none of it.
+ * Low-level storage for a log: entries, header copies, metadata records and repairs. Entries and
+ * header copies are stored separately, so that corruption of one leaves the other intact.
+ * Implementations treat the contents as opaque and do not verify them.
  *
- * <p>One thread writes, any may read; calls of any thread and {@link #close} exclude each other,
- * and a call after it is refused. Whatever fails is a {@link
- * io.quorate.core.port.LogStore.StorageFault}.
+ * <p>One thread writes, and any thread may read. {@link #close} waits for calls in progress, and
+ * later calls fail. Failures are reported as {@link io.quorate.core.port.LogStore.StorageFault}.
  */
 public interface LogFiles extends AutoCloseable {
 
-  /** Sees entries in ascending order; returns false to stop. */
+  /** Visits entries in ascending order. Returns false to stop. */
   interface Visitor {
     boolean visit(long slot, byte[] frame);
   }
 
   /**
-   * Sees every slot of a range in ascending order: with what stands there, unchecked, or with why
-   * nothing can be read; returns false to stop.
+   * Visits every slot of a range in ascending order, with either its unverified frame or the reason
+   * why it is unreadable. Returns false to stop.
    */
   interface SlotVisitor {
     boolean visit(long slot, byte @Nullable [] frame, @Nullable String damage);
   }
 
-  /** Puts a group together; returns false to write nothing. */
+  /** Assembles a write group. Returns false to skip the write. */
   interface Filling {
     boolean fill(LogChanges changes);
   }
@@ -38,71 +37,77 @@ public interface LogFiles extends AutoCloseable {
   /** Slots that cannot be read, and why. */
   record Damage(long firstSlot, long lastSlot, String cause) {}
 
-  /** The folder. */
+  /** Returns the log directory. */
   Path path();
 
-  /** One of the few records, unchecked; null if it was never written. */
+  /** Returns a metadata record, unverified, or null if it was never written. */
   byte @Nullable [] record(LogRecord record);
 
-  /** The frame of one entry, unchecked; null if there is none. */
+  /** Returns an entry's frame, unverified, or null if there is none. */
   byte @Nullable [] entry(long slot);
 
-  /** The copy of a header, unchecked; null if there is none that can be read. */
+  /** Returns a header copy, unverified, or null if it is missing or unreadable. */
   byte @Nullable [] header(long slot);
 
-  /** Whether an entry or the copy of a header was put back at a slot. */
+  /** Returns true if the slot has a repaired entry or header copy. */
   boolean isMended(long slot);
 
-  /** The frame of an entry that was put back, unchecked; null if there is none. */
+  /** Returns a repaired entry's frame, unverified, or null if there is none. */
   byte @Nullable [] mended(long slot);
 
-  /** The copy of a header that was put back, unchecked; null if there is none. */
+  /** Returns a repaired header copy, unverified, or null if there is none. */
   byte @Nullable [] mendedHeader(long slot);
 
   /**
-   * Shows all slots of a range, whatever stands there or not, as one moment of the log has them; it
-   * may end early if the log is truncated beside it.
+   * Visits all slots of a range, including missing ones, in a consistent view of the log. May stop
+   * early if the log is truncated concurrently.
    *
-   * @param ahead whether much of the range will be read
+   * @param ahead a read-ahead hint: true if much of the range will be read
    */
   void walk(long from, long through, boolean ahead, SlotVisitor visitor);
 
   /**
-   * Shows entries of {@code [from, through]} in order until one cannot be read; null if there was
-   * no damage. Slots that are not there are passed over.
+   * Visits the entries in {@code [from, through]} in order until one is unreadable, skipping
+   * missing slots. Returns the unreadable range, or null if there is none.
    */
   @Nullable Damage visitUntilDamage(long from, long through, boolean ahead, Visitor visitor);
 
-  /** The same with the copies of the headers. */
+  /** Like {@link #visitUntilDamage}, but visits the header copies. */
   @Nullable Damage visitHeaders(long from, long through, Visitor visitor);
 
   /**
-   * Writes one group of changes, all or nothing; as durable on return as the options say.
+   * Atomically writes one write group, and syncs it if the options require that.
    *
-   * @return bytes written to the log; −1 if there was nothing to write
-   * @throws io.quorate.core.port.LogStore.NoSpace nothing was written; the same may be tried again
+   * @return the number of bytes written, or -1 if there was nothing to write
+   * @throws io.quorate.core.port.LogStore.NoSpace if the disk is full; nothing was written, and the
+   *     write may be retried
    */
   long write(Filling filling);
 
-  /** Gives back the space of files that hold nothing above {@code slot}, without reading them. */
+  /** Reclaims the files that contain no slot above {@code slot}, without reading them. */
   void dropThrough(long slot);
 
-  /** Ordinal of the last change that is there; ascends with every group. */
+  /**
+   * Returns the sequence number of the last change present. It increases with every write group.
+   */
   long sequence();
 
-  /** Ordinal of the last change that the files prove to have been synced, found or lost. */
+  /**
+   * Returns the sequence number of the last change that the files prove was synced, even if that
+   * change is now lost.
+   */
   long syncedSequence();
 
-  /** Bytes of log that can be written before commands would take what they are to leave alone. */
+  /** Returns the number of bytes that can be written without using the reserved space. */
   long roomForCommands();
 
-  /** Bytes of log that can be written at all. */
+  /** Returns the number of bytes that can be written, including the reserved space. */
   long room();
 
-  /** What these files count, under their own names. */
+  /** Returns engine-specific statistics. */
   SortedMap<String, String> statistics();
 
-  /** Frees the files; waits for calls under way. Twice is harmless. */
+  /** Waits for calls in progress and closes the files. Idempotent. */
   @Override
   void close();
 }

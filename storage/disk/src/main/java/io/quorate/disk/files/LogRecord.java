@@ -5,13 +5,13 @@ package io.quorate.disk.files;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The few records beside the entries. Their numbers and keys are on disks: they stay. */
+/** The log's metadata records. Their numbers and keys are stored on disk and must not change. */
 public enum LogRecord {
   /** The protocol's hard state. */
   HARD_STATE(1, "hard-state"),
-  /** What stands before the first entry: slot, epoch, hash. */
+  /** The slot, epoch and hash just before the first entry. */
   BASE(2, "base"),
-  /** Number of the last group of writes, and the last slot and its hash after it. */
+  /** The number of the last write group, and the log's last slot and hash after that group. */
   HEAD(3, "head"),
   /** Incarnation of the data directory, so that a log moved between directories is noticed. */
   OWNER(4, "owner");
@@ -24,17 +24,17 @@ public enum LogRecord {
     this.key = key;
   }
 
-  /** How segment files name it. */
+  /** Returns the record's ID in segment files. */
   public int number() {
     return number;
   }
 
-  /** How RocksDB names it. */
+  /** Returns the record's key in RocksDB. */
   public byte[] key() {
     return key.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The record of a number; null if there is none. */
+  /** Returns the record with the given number, or null if there is none. */
   public static @Nullable LogRecord ofNumber(int number) {
     for (LogRecord record : values()) {
       if (record.number == number) {

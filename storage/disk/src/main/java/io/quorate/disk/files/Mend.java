@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator is told to do about a fault: the end of every message of this module. */
+/** Suggested fixes for operators, appended to this module's error messages. */
 public final class Mend {
   /**
-   * For a log that the replica cannot vouch for. An emptied directory forgets the replica's votes
-   * and what it acknowledged, so a majority may forget a command with it. That is harmless only
-   * once everybody else has all of it and has left the terms in which it voted behind: the
-   * condition in the sentence, explained in {@code docs/operating.md}.
+   * The fix for a log that cannot be trusted. Emptying the directory erases the replica's votes and
+   * acknowledged entries, so a committed command could be lost. It is safe only once all other
+   * members have those entries and have moved past the terms in which the replica voted. The
+   * message states this condition, and {@code docs/operating.md} explains it.
    */
   public static final String REPLACE =
       "keep the directory and leave this replica stopped; the group goes on while a majority of all"
@@ -21,12 +21,12 @@ public final class Mend {
           + " behind one leader in one epoch, without lag; else acknowledged commands can be lost."
           + " See 'A replica whose files are lost or damaged' in docs/operating.md";
 
-  /** For a full disk. */
+  /** The fix for a full disk. */
   public static final String SPACE = "free some space on the disk and restart";
 
   private Mend() {}
 
-  /** For a failed operation on a file. */
+  /** Returns the fix for a failed file operation. */
   public static String of(IOException e) {
     @Nullable String mend = ofText(String.valueOf(e.getMessage()));
     if (mend != null) {
@@ -35,7 +35,7 @@ public final class Mend {
     return e instanceof AccessDeniedException ? writable() : "check the disk";
   }
 
-  /** For what a system call said; null if it tells nothing. */
+  /** Returns the fix for an operating system error message, or null if it is not recognized. */
   public static @Nullable String ofText(String message) {
     if (message.contains("No space left") || message.contains("File too large")) {
       return SPACE;

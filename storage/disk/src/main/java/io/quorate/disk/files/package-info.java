@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The line between the rules of the log (proof, faulty slots, verdict about a lost end)
- * and the files that keep it: what the rules ask of them, whatever they are.
+ * Internal: The interface between the log's recovery logic (verification, faulty slots, lost-tail
+ * detection) and the engines that store the log.
  *
  * <p>Starting points: {@link io.quorate.disk.files.LogFiles}, then {@link
  * io.quorate.disk.files.LogChanges}.

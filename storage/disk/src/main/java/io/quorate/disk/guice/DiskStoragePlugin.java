@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
 /** Reads the section {@code quorate.disk}. */
 public final class DiskStoragePlugin implements StoragePlugin {
 
-  /** When a group of writes counts as durable. */
+  /** The point at which a write counts as durable. */
   enum Durability {
-    /** Once it is on the disk. */
+    /** After it is synced to disk. */
     FSYNC,
-    /** Once the operating system has it: a power loss may take it back. */
+    /** After it reaches the page cache. It may be lost in a power failure. */
     OS
   }
 
-  /** In what files the log is. */
+  /** The on-disk format of the log. */
   enum Log {
-    /** As the data directory has it, segments in a new one. */
+    /** The existing log's format, or segments for a new log. */
     AUTO,
-    /** Preallocated files, each group of writes once. */
+    /** Preallocated segment files, in which data is written only once. */
     SEGMENTS,
     /** A RocksDB database. */
     ROCKSDB

@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file that is being filled with zeros. Synced after every piece, so that the pieces do not
- * gather in memory until one sync has to wait for all of them. One thread at a time.
+ * A file that is being preallocated with zeros. Each chunk is synced, so that dirty pages do not
+ * accumulate and stall a later sync. Not thread-safe.
  */
 final class Allocation {
   private static final int PIECE_BYTES = 1 << 20;
 
-  /** Shared by all, each with a position of its own; never written to. */
+  /** A shared read-only buffer. Each user duplicates it to get an independent position. */
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PIECE_BYTES).asReadOnlyBuffer();
 
   private final Path path;
@@ -37,7 +37,7 @@ final class Allocation {
         bytes);
   }
 
-  /** How long the file will be. */
+  /** Returns the final size of the file. */
   long bytes() {
     return bytes;
   }
@@ -47,8 +47,8 @@ final class Allocation {
   }
 
   /**
-   * Writes zeros up to there at least; durable on return. An interrupt stays, but does not meet the
-   * file. After a failure the file can only be given up.
+   * Durably writes zeros up to at least {@code through}. The interrupt flag is cleared during the
+   * I/O and restored afterwards. After a failure the file must be discarded.
    */
   void advance(long through) throws IOException {
     boolean interrupted = Thread.interrupted();
@@ -71,18 +71,20 @@ final class Allocation {
     }
   }
 
-  /** The file, which is full. */
+  /** Closes the fully allocated file and returns its path. */
   Path finish() throws IOException {
     channel.close();
     return path;
   }
 
-  /** Removes the file; twice is harmless. What cannot be removed now is when the log is opened. */
+  /**
+   * Deletes the file. Idempotent. If this fails, the file is deleted when the log is next opened.
+   */
   void giveUp() {
     try (channel) {
       Files.deleteIfExists(path);
     } catch (IOException ignored) {
-      // Its name does not count.
+      // A file with this suffix is never read as part of the log.
     }
   }
 }

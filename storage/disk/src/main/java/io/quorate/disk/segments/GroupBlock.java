@@ -14,53 +14,54 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands at both ends of a group, so that one bad sector does not hide it: where its parts
- * are, and all that is small in it. A group in a segment:
+ * The metadata block of a write group: the locations of its parts, and its small records. The block
+ * is stored at both ends of the group, so that one bad sector cannot hide the group. A group has
+ * this layout:
  *
  * <pre>
- * block      this, padded to 8 bytes
- * frames     of the entries, one after the other; each has its own checksums
- * mended     what is put back: frames, then copies of headers
- * copies     of the entries' headers, each with its own checksum; apart from the frames
- * block      again, with another magic number, at a multiple of 8 bytes
+ * block      this block, padded to 8 bytes
+ * frames     the entries' frames, each with its own checksums
+ * repairs    repaired frames, then repaired header copies
+ * copies     the entries' header copies, each with its own checksum
+ * block      this block again, with a different magic number, aligned to 8 bytes
  * </pre>
  *
- * <p>A block, little-endian:
+ * <p>A block has this layout, in little-endian order:
  *
  * <pre>
  * offset  bytes
- *      0      8  "QRTGRP1h" before the bodies, "QRTGRP1t" behind them
+ *      0      8  "QRTGRP1h" in the leading block, "QRTGRP1t" in the trailing block
  *      8      4  format
  *     12      4  length of the block with its checksum, without padding
- *     16      8  incarnation of the segment: what a file held before it was recycled has another
- *     24      8  number of the group; each group has one more than the one before it
+ *     16      8  incarnation of the segment; changes when the file is recycled
+ *     24      8  group number; groups are numbered consecutively
  *     32      4  offset of the group in the segment
  *     36      4  length of the group, with both blocks
- *     40      8  slots from here on are truncated, before all else; 0 if none
- *     48      8  the log begins behind this slot; 0 if that does not change
+ *     40      8  first slot to truncate, applied before the other changes; 0 if none
+ *     48      8  the log starts after this slot; 0 if unchanged
  *     56      8  slot of the first entry
  *     64      4  number of entries
- *     68      4  length of the copy of each header
- *     72      4  number of parts that are put back
+ *     68      4  length of each header copy
+ *     72      4  number of repairs
  *     76      4  number of records
- *     80      4  CRC32C of frames, mended and copies
+ *     80      4  CRC32C of frames, repairs and copies
  *     84      4  0
  *     88         lengths of the frames, 4 bytes each
- *                what is put back: slot (8), 0 for a frame or 1 for a header (4), length (4)
+ *                repairs: slot (8), 0 for a frame or 1 for a header (4), length (4)
  *                records: number (4), length (4), bytes
  *                CRC32C of the block, 4 bytes
  * </pre>
  *
- * <p>The first group of a segment has all records and says where the log begins, so that no earlier
- * segment is needed for that.
+ * <p>The first group of a segment repeats all records and the start of the log, so earlier segments
+ * are not needed to recover them.
  */
 final class GroupBlock {
   static final int FORMAT = 1;
 
-  /** Groups and blocks begin at multiples of it. */
+  /** Alignment of groups and blocks, in bytes. */
   static final int ALIGNMENT = 8;
 
-  /** What the operating system writes at least. */
+  /** The smallest unit that the operating system writes. */
   static final int PAGE_BYTES = 4096;
 
   static final long MAGIC_BEFORE = 0x6831_5052_4754_5251L;
@@ -69,7 +70,7 @@ final class GroupBlock {
   private static final int TABLE_AT = 88;
   private static final int CRC_BYTES = 4;
 
-  /** Something that is put back; its bytes are in the group. */
+  /** Describes a repaired frame or header copy in the group's body. */
   record Mended(long slot, boolean header, int bytes) {}
 
   final long incarnation;
@@ -142,7 +143,7 @@ final class GroupBlock {
     }
   }
 
-  /** Bytes of a block with so much in it. */
+  /** Returns the size of a block with the given contents. */
   static int blockBytes(int entries, int mended, Map<LogRecord, byte[]> records) {
     long bytes = TABLE_AT + 4L * entries + 16L * mended + CRC_BYTES;
     for (byte[] value : records.values()) {
@@ -151,15 +152,15 @@ final class GroupBlock {
     return Math.toIntExact(bytes);
   }
 
-  /** Bytes of a group with such a block and such bodies. */
+  /** Returns the size of a group with the given block and body sizes. */
   static int groupBytes(int blockBytes, long bodyBytes) {
     return Math.toIntExact(2L * padded(blockBytes) + padded(bodyBytes));
   }
 
   /**
-   * Where a group begins behind the one that ends at a position: there, or on the next page if it
-   * would otherwise touch one more page than it has to. Every page that a sync finds touched is
-   * written whole.
+   * Returns the offset of a group whose predecessor ends at {@code position}. The group moves to
+   * the next page boundary if it then spans fewer pages, because a sync writes every dirty page in
+   * full.
    */
   static long begin(long position, int groupBytes) {
     long pages = (position % PAGE_BYTES + groupBytes + PAGE_BYTES - 1) / PAGE_BYTES;
@@ -167,7 +168,7 @@ final class GroupBlock {
     return pages > fewest ? nextPage(position) : position;
   }
 
-  /** The first page that begins at a position or behind it. */
+  /** Rounds a position up to a page boundary. */
   static long nextPage(long position) {
     return (position + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
   }
@@ -176,7 +177,7 @@ final class GroupBlock {
     return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
-  /** The block in front of the bodies or, with the same content, the one behind them. */
+  /** Encodes the leading or the trailing block. Both carry the same metadata. */
   byte[] encode(boolean before) {
     byte[] block = new byte[blockBytes];
     Bytes.putLong(block, 0, before ? MAGIC_BEFORE : MAGIC_BEHIND);
@@ -217,8 +218,8 @@ final class GroupBlock {
   }
 
   /**
-   * Reads the block that stands at a position of a segment; null if there is no sound one of this
-   * incarnation that belongs there.
+   * Reads the block at a position. Returns null unless it is valid and matches both the incarnation
+   * and the position.
    */
   static @Nullable GroupBlock at(SegmentWindow window, long position, long incarnation)
       throws IOException {
@@ -250,7 +251,7 @@ final class GroupBlock {
     return belongs == position && block.end() <= size ? block : null;
   }
 
-  /** Where the bodies begin. */
+  /** Returns the offset of the group's body. */
   long bodiesAt() {
     return offset + padded(blockBytes);
   }
@@ -266,12 +267,12 @@ final class GroupBlock {
     return bytes;
   }
 
-  /** Where the second block stands. */
+  /** Returns the offset of the trailing block. */
   long behindAt() {
     return end() - padded(blockBytes);
   }
 
-  /** Where the next group begins. */
+  /** Returns the offset just past this group. */
   long end() {
     return (long) offset + groupBytes;
   }

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * One file of the log. Reads and writes are positional and may run beside each other. A thread that
- * comes interrupted stays so, but not meanwhile: an interrupt would close the channel for all.
+ * One file of the log. Reads and writes are positional and may run concurrently. The caller's
+ * interrupt flag is cleared during I/O and restored afterwards, because an interrupt would close
+ * the channel for all threads.
  */
 final class Segment implements AutoCloseable {
   private final Path path;
@@ -20,10 +21,10 @@ final class Segment implements AutoCloseable {
   private final FileChannel channel;
   private final long size;
 
-  /** Highest slot of which the log may still need something that stands here. Of the index. */
+  /** The highest slot for which this segment may hold live data. Guarded by the index. */
   long highestSlot;
 
-  /** Readers that still have to read what they looked up here. Of the index. */
+  /** The number of pending reads that pin this segment. Guarded by the index. */
   int readers;
 
   private Segment(Path path, long incarnation, FileChannel channel) throws IOException {
@@ -33,7 +34,7 @@ final class Segment implements AutoCloseable {
     this.size = channel.size();
   }
 
-  /** Opens files; tests put a disk below them that forgets. */
+  /** Opens files. Tests substitute a disk that loses writes. */
   interface Opener {
     FileChannel open(Path path, OpenOption... options) throws IOException;
   }
@@ -68,7 +69,7 @@ final class Segment implements AutoCloseable {
     return size;
   }
 
-  /** Fills an array, as far as the file goes; returns the bytes read. */
+  /** Reads until the array is full or the file ends. Returns the number of bytes read. */
   int read(long position, byte[] into) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {
@@ -97,9 +98,9 @@ final class Segment implements AutoCloseable {
   }
 
   /**
-   * Writes a range once more as it stands there, so that the next {@link #force} has all of it to
-   * write: after a failed sync the operating system counts what it still has in memory as written.
-   * A page that cannot be read stays as it is.
+   * Rewrites a range with its current content, so that the next {@link #force} flushes all of it.
+   * After a failed sync, the operating system marks pages clean although they were not written.
+   * Unreadable pages are skipped.
    */
   void writeAgain(long from, long through) throws IOException {
     long at = from;
@@ -122,8 +123,8 @@ final class Segment implements AutoCloseable {
   }
 
   /**
-   * Makes what was written durable. After a failure nothing in this file may be built on, and
-   * another sync proves nothing. That holds for a full disk, too: a thin volume can be full here.
+   * Syncs the file. After a failure its contents cannot be relied on, even if a retry succeeds.
+   * This includes out-of-space errors, which a thin-provisioned volume can report here.
    */
   void force() throws IOException {
     boolean interrupted = Thread.interrupted();

@@ -26,9 +26,10 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in segment files: a group is one write and one sync at the end of the last file.
+ * A log stored in segment files. Each write group is appended to the last file with one write and
+ * one sync.
  *
- * <p>After a write that failed nothing is written any more: what reached the disk is not known.
+ * <p>After a failed write, all further writes are rejected because the state on disk is unknown.
  */
 public final class SegmentFiles implements LogFiles {
   private static final int SLOTS_AT_ONCE = 1024;
@@ -38,7 +39,7 @@ public final class SegmentFiles implements LogFiles {
   private static final int BUFFER_BYTES_KEPT = 8 << 20;
   private static final String MISSING = "it is missing";
 
-  /** Something that may fail. */
+  /** An I/O operation. */
   private interface Call<T extends @Nullable Object> {
     T run() throws IOException;
   }
@@ -64,17 +65,17 @@ public final class SegmentFiles implements LogFiles {
     this.readOnly = readOnly;
   }
 
-  /** Whether there are segments in a folder. */
+  /** Returns true if the directory contains segments. */
   public static boolean exists(Path path) {
     return SegmentFolder.exists(path);
   }
 
   /**
-   * Opens the segments in a folder; there need be none. Blocks while it reads them.
+   * Opens and scans the segments in a directory, which may be empty. This method blocks.
    *
-   * @param claimed {@link #sequence()} as it was when last something is known to have been synced:
-   *     a torn group beyond it was never acknowledged
-   * @throws StorageFault they cannot be read, or have lost what nothing else tells
+   * @param claimed the last {@link #sequence()} known to be synced. A torn group after it is
+   *     treated as never acknowledged.
+   * @throws StorageFault if the segments cannot be read or have unrecoverable data loss
    */
   public static SegmentFiles open(Path path, SegmentOptions options, long claimed) {
     return open(path, options, claimed, FileChannel::open);
@@ -86,7 +87,7 @@ public final class SegmentFiles implements LogFiles {
     return files;
   }
 
-  /** Opens existing segments to look at them; changes nothing. */
+  /** Opens existing segments without modifying them. */
   public static SegmentFiles openReadOnly(Path path, long claimed) {
     SegmentOptions none = new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0);
     SegmentFiles files = new SegmentFiles(path, none, true, FileChannel::open);
@@ -193,7 +194,7 @@ public final class SegmentFiles implements LogFiles {
     }
   }
 
-  /** What the disk cannot read is not there. */
+  /** Reads a location, treating unreadable data as missing. */
   private byte @Nullable [] readable(@Nullable Place place) throws IOException {
     try {
       return read(place);
@@ -215,7 +216,7 @@ public final class SegmentFiles implements LogFiles {
             Places places = index.places(next, through, false, SLOTS_AT_ONCE, BYTES_AT_ONCE);
             try {
               if (moment >= 0 && moment != places.moment()) {
-                return false; // what was seen may not be continued by what stands there now
+                return false; // truncated concurrently: the rest may not match the visited prefix
               }
               moment = places.moment();
               if (!visit(places, visitor)) {
@@ -271,7 +272,7 @@ public final class SegmentFiles implements LogFiles {
         });
   }
 
-  /** Shows what stands in these places; what lies close together is read at once. */
+  /** Visits the given locations, coalescing nearby ones into a single read. */
   private static boolean visit(Places places, SlotVisitor visitor) throws IOException {
     List<@Nullable Place> all = places.places();
     byte[] span = new byte[0];
@@ -321,7 +322,9 @@ public final class SegmentFiles implements LogFiles {
     return true;
   }
 
-  /** How many bytes to read from a place on to have those that follow it too. */
+  /**
+   * Returns the length of one read that covers the location at {@code begin} and nearby later ones.
+   */
   private static int spanFrom(List<@Nullable Place> all, int begin) {
     Place first = Objects.requireNonNull(all.get(begin));
     long end = first.offset() + first.length();
@@ -357,7 +360,7 @@ public final class SegmentFiles implements LogFiles {
             broken = false;
             return bytes;
           } catch (NoSpace full) {
-            broken = false; // met before anything was written
+            broken = false; // thrown before anything was written
             throw full;
           }
         });
@@ -453,7 +456,7 @@ public final class SegmentFiles implements LogFiles {
     return guarded("see how much room there is", () -> rest(folder.room()));
   }
 
-  /** With what is left in the present file. */
+  /** Adds the space left in the active segment to {@code beyond}. */
   private long rest(long beyond) {
     @Nullable Segment segment = active;
     long left = segment == null ? 0 : segment.size() - position;
@@ -483,8 +486,8 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /**
-   * Where the frame of an entry stands, that which was put back if there is one, or the copy of its
-   * header; for tests that damage it.
+   * Returns the location of an entry's frame (the repaired one, if any) or header copy. Used by
+   * tests that inject corruption.
    */
   Place where(long slot, boolean copy) {
     @Nullable Place place = copy ? null : index.mended(slot, /* header= */ false);
@@ -515,7 +518,7 @@ public final class SegmentFiles implements LogFiles {
       try {
         segment.close();
       } catch (IOException ignored) {
-        // All that counts was synced before.
+        // All acknowledged writes have already been synced.
       }
     }
   }

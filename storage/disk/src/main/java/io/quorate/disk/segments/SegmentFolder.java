@@ -25,32 +25,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of the log by their names.
+ * Names, allocates and recycles the files in the log directory.
  *
  * <pre>
- * 0000000012-9f3ab210.segment       serial number and 32 random bits: its incarnation
- * 0000000005-01c48e77.spare         full of bytes, to be overwritten under another incarnation
- * 5d1f0a7be2c94386.allocating       a spare whose zeros are not all written yet
- * reserve.spare                     a small one for when the disk is full
+ * 0000000012-9f3ab210.segment       serial number and 32 random bits, together the incarnation
+ * 0000000005-01c48e77.spare         fully allocated, to be reused with a new incarnation
+ * 5d1f0a7be2c94386.allocating       a spare that is still being filled with zeros
+ * reserve.spare                     a small spare for when the disk is full
  * </pre>
  *
- * <p>A file is allocated by writing zeros and a sync before it gets a name that counts: a later
- * sync in it then changes nothing but data, and a full disk is met here. The random bits keep what
- * a file held before, or what a client sent, from passing for a group.
+ * <p>A file is filled with zeros and synced before it gets its final name. Later syncs then need no
+ * metadata update, and a full disk is detected during allocation. The random bits prevent a file's
+ * old content, or client data, from being mistaken for a write group.
  *
- * <p>The first file of a log is small, and each is twice as long as the one before it until they
- * have their full size: a log that is hardly written to takes hardly any room. The next file is
- * allocated piece by piece while the log goes through the present one, so that its zeros delay no
- * sync for long.
+ * <p>The first segment is small, and each later one doubles up to the configured size, so a mostly
+ * idle log uses little space. The next file is allocated incrementally as the active one fills, so
+ * that writing zeros never delays a sync for long.
  *
- * <p>Where room is short the files are no longer than what commands may take of it, and the reserve
- * is the last to be used: with it a replica can still vote, whoever filled the disk.
+ * <p>When space is low, new files are limited to the space available to commands. The reserve file
+ * is used last. It lets a replica vote even if another process filled the disk.
  *
- * <p>Used by the thread that writes the log. What runs beside it is one step of an allocation,
- * which has the file to itself until it is done.
+ * <p>Only the log's writer thread uses this class. At most one allocation step runs in the
+ * background, with exclusive access to its file.
  */
 final class SegmentFolder {
-  /** Earlier releases wrote the serial number in digits of the machine's language. */
+  /** Accepts any Unicode digits, because earlier releases formatted the serial number by locale. */
   private static final Pattern SEGMENT = Pattern.compile("(\\p{Nd}{10})-([0-9a-f]{8})\\.segment");
 
   private static final String SPARE = ".spare";
@@ -77,7 +76,7 @@ final class SegmentFolder {
   private @Nullable Allocation ahead;
   private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
 
-  /** The next file could not be allocated ahead; not tried again before it is needed. */
+  /** Set if preallocation failed. It is not retried until the file is needed. */
   private volatile boolean aheadFailed;
 
   SegmentFolder(Path path, SegmentOptions options, Segment.Opener files) {
@@ -87,7 +86,7 @@ final class SegmentFolder {
     this.space = new DiskSpace(path);
   }
 
-  /** Whether there are segments in a folder. */
+  /** Returns true if the directory contains segments. */
   static boolean exists(Path path) {
     if (!Files.isDirectory(path)) {
       return false;
@@ -110,9 +109,12 @@ final class SegmentFolder {
     }
   }
 
-  /** What the name of a segment says. */
+  /** A parsed segment file name. */
   private record Name(Path file, long serial, long salt) {
-    /** Refuses a name that it cannot read: without that segment the log would be another one. */
+    /**
+     * Parses a file name. Fails if it is malformed, because skipping the segment would change the
+     * log.
+     */
     static Name of(Path file) {
       Matcher name = SEGMENT.matcher(String.valueOf(file.getFileName()));
       if (!name.matches()) {
@@ -138,7 +140,7 @@ final class SegmentFolder {
     return segments;
   }
 
-  /** Takes stock of the spares that an earlier process left; the folder is made if it is not. */
+  /** Creates the directory if necessary and collects the spares left by an earlier process. */
   void prepare() throws IOException {
     DurableFiles.createDirectories(path);
     List<Path> found;
@@ -158,7 +160,7 @@ final class SegmentFolder {
     DurableFiles.syncDirectory(path);
   }
 
-  /** Sets a small file aside for when the disk is full, unless there is one, or it is already. */
+  /** Allocates the reserve file, unless it exists or the disk is already full. */
   private void reserve() throws IOException {
     if (reserved || space.forCommands() < RESERVE_BYTES) {
       return;
@@ -175,15 +177,15 @@ final class SegmentFolder {
     }
   }
 
-  /** Bytes of files that are there to be used, whatever becomes of the disk. */
+  /** Returns the preallocated bytes, which stay usable if the disk fills up. */
   private long setAside() {
     @Nullable Allocation next = ahead;
     return (next == null ? 0 : next.written()) + spares.stream().mapToLong(Spare::bytes).sum();
   }
 
   /**
-   * Bytes that files may get before commands would take what they are to leave alone. Puts back the
-   * reserve once there is room.
+   * Returns the bytes available for new segments, excluding reserved space. Recreates the reserve
+   * file once there is enough free space.
    */
   long roomForCommands() throws IOException {
     long room = space.forCommands();
@@ -193,7 +195,7 @@ final class SegmentFolder {
     return sum(room, setAside());
   }
 
-  /** Bytes that files may get at all. */
+  /** Returns the bytes available for new segments, including reserved space. */
   long room() {
     return sum(space.free(), setAside() + (reserved ? RESERVE_BYTES : 0));
   }
@@ -202,7 +204,7 @@ final class SegmentFolder {
     return free > Long.MAX_VALUE - bytes ? Long.MAX_VALUE : free + bytes;
   }
 
-  /** Keeps a file of full size, unless there are enough. */
+  /** Keeps a full-size file as a spare if more are needed, and deletes the file otherwise. */
   private void keep(Path spare, int atMost) throws IOException {
     if (spares.size() < atMost && Files.size(spare) == options.segmentBytes()) {
       spares.add(new Spare(spare, options.segmentBytes()));
@@ -212,7 +214,7 @@ final class SegmentFolder {
     }
   }
 
-  /** A segment to be written next; its name is durable. */
+  /** Returns the next segment to write. Its directory entry is durable. */
   Segment next(long bytes) throws IOException {
     Spare spare = spareOf(bytes);
     lastSerial++;
@@ -271,8 +273,8 @@ final class SegmentFolder {
   }
 
   /**
-   * Has the next file allocated as far as the present one is used; all of it when that is half
-   * full. Returns at once, and fails never: whoever needs the file is told why there is none.
+   * Preallocates the next file at a pace that completes it when the active one is half full. Never
+   * blocks or fails: errors are reported when the file is needed.
    */
   void keepPace(long used, long of) {
     if (!step.isDone() || aheadFailed || options.spares() == 0) {
@@ -285,7 +287,7 @@ final class SegmentFolder {
     if (next == null) {
       return;
     }
-    long due = Math.min(next.bytes(), 2 * used * next.bytes() / of); // files have 31 bits
+    long due = Math.min(next.bytes(), 2 * used * next.bytes() / of); // file sizes fit in 31 bits
     if (next.written() < due) {
       Allocation stepping = next;
       step =
@@ -311,7 +313,7 @@ final class SegmentFolder {
     }
   }
 
-  /** Waits for a step under way; what it was for is nobody's then. */
+  /** Waits for the running step and hands the allocation, if any, to the caller. */
   private @Nullable Allocation stopAllocating() {
     step.join();
     @Nullable Allocation begun = ahead;
@@ -325,8 +327,8 @@ final class SegmentFolder {
   }
 
   /**
-   * Makes segments that are needed no more spares. As many as came free at once are kept, if that
-   * is more than the options say: the log will need as many again before the next ones come free.
+   * Turns obsolete segments into spares. If more are freed at once than the configured number, that
+   * many are kept, because the log will need as many again before the next compaction.
    */
   void recycle(List<Segment> segments) throws IOException {
     for (Segment segment : segments) {
@@ -338,7 +340,7 @@ final class SegmentFolder {
     }
   }
 
-  /** Gives up what is not allocated yet. */
+  /** Discards any unfinished allocation. */
   void close() {
     @Nullable Allocation begun = stopAllocating();
     if (begun != null) {
@@ -346,17 +348,17 @@ final class SegmentFolder {
     }
   }
 
-  /** Files allocated so far. Any thread. */
+  /** Returns the number of files allocated so far. Thread-safe. */
   long allocated() {
     return allocated.get();
   }
 
-  /** Segments that became spares. Any thread. */
+  /** Returns the number of segments recycled so far. Thread-safe. */
   long recycled() {
     return recycled.get();
   }
 
-  /** Spares that are ready. Any thread. */
+  /** Returns the number of available spares. Thread-safe. */
   int spares() {
     return spareCount;
   }

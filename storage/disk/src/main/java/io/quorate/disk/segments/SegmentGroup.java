@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * A group that is being put together. Changes that undo each other within it leave nothing: what
- * remains is one truncation, then what is put back, then entries that follow each other.
+ * A write group under construction. Changes that cancel out are dropped, which leaves at most one
+ * truncation, then repairs, then consecutive entries.
  */
 final class SegmentGroup implements LogChanges {
   private final long lastStored;
@@ -28,7 +28,7 @@ final class SegmentGroup implements LogChanges {
   private long truncateFrom;
   private long beginsBehind;
 
-  /** An empty group behind a log whose last slot is {@code lastStored}. */
+  /** Creates an empty group for a log whose last slot is {@code lastStored}. */
   SegmentGroup(long lastStored) {
     this.lastStored = lastStored;
   }
@@ -41,7 +41,7 @@ final class SegmentGroup implements LogChanges {
   @Override
   public void putEntry(long slot, byte[] frame) {
     if (frames.isEmpty() || slot != firstSlot + frames.size()) {
-      // Beyond a base that is beyond the end: what came before is no longer in the log.
+      // A gap means that the base moved past the end, so earlier entries are no longer in the log.
       Check.that(
           frames.isEmpty() || slot > firstSlot + frames.size(), "slot %s is put twice", slot);
       frames.clear();
@@ -142,13 +142,13 @@ final class SegmentGroup implements LogChanges {
     return bytes[0];
   }
 
-  /** How long the group will be with these records. */
+  /** Returns the encoded size of the group with the given records. */
   int groupBytes(Map<LogRecord, byte[]> with) {
     int mended = mendedFrames.size() + mendedHeaders.size();
     return GroupBlock.groupBytes(GroupBlock.blockBytes(frames.size(), mended, with), bodyBytes());
   }
 
-  /** Shows the bodies in the order in which they stand on the disk. */
+  /** Visits the parts of the body in on-disk order. */
   void forEachBody(Consumer<byte[]> visitor) {
     frames.forEach(visitor);
     mendedFrames.values().forEach(visitor);

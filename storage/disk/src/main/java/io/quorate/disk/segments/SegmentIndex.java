@@ -12,20 +12,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where everything stands: 16 bytes of memory a slot, and the records themselves. A group takes
- * effect here at once. Any thread may ask; the segments that it is told of are held until it says
- * that it has read.
+ * An in-memory index of entry locations (16 bytes per slot) that also holds the metadata records.
+ * Write groups are applied atomically. This class is thread-safe. A lookup pins its segments until
+ * the caller releases the result.
  */
 final class SegmentIndex {
   private static final int CAPACITY_MIN = 64;
 
-  /** Bytes in a segment. */
+  /** A byte range in a segment. */
   record Place(Segment segment, long offset, int length) {}
 
   /**
-   * Places of a range of slots at one moment; null where there is none.
+   * A consistent view of the locations of a slot range, with null for missing slots.
    *
-   * @param moment changes when the end of the log is truncated
+   * @param moment a version that changes when the tail of the log is truncated
    */
   record Places(long first, List<@Nullable Place> places, long moment) {}
 
@@ -47,12 +47,11 @@ final class SegmentIndex {
   private long beginsBehind;
   private long truncations;
 
-  /** A segment takes part from now on. */
   synchronized void add(Segment segment) {
     segments.add(segment);
   }
 
-  /** Forgets all, but keeps the segments: what comes next does not continue what came before. */
+  /** Resets the index after a gap in the write groups, but keeps the list of segments. */
   synchronized void clear() {
     records.clear();
     mended.clear();
@@ -69,7 +68,7 @@ final class SegmentIndex {
     last = next - 1;
   }
 
-  /** A group that stands in a segment takes effect. */
+  /** Applies a stored write group to the index. */
   synchronized void apply(GroupBlock group, Segment segment) {
     if (group.truncateFrom > 0) {
       truncate(group.truncateFrom);
@@ -130,7 +129,7 @@ final class SegmentIndex {
       if (slot <= last && slot >= first) {
         truncate(slot);
       } else {
-        // All before it was given up for a base beyond the end.
+        // The base moved past the end of the log, which discarded all earlier entries.
         clearEntries(slot);
       }
     }
@@ -170,7 +169,7 @@ final class SegmentIndex {
     return (int) (slot & (segmentOf.length - 1));
   }
 
-  /** The log begins behind this slot. */
+  /** Returns the slot after which the log starts. */
   synchronized long beginsBehind() {
     return beginsBehind;
   }
@@ -187,7 +186,7 @@ final class SegmentIndex {
     return records.get(record);
   }
 
-  /** All records, as they are now. */
+  /** Returns a copy of the current records. */
   synchronized Map<LogRecord, byte[]> records() {
     return new EnumMap<>(records);
   }
@@ -196,18 +195,18 @@ final class SegmentIndex {
     return mended.containsKey(slot);
   }
 
-  /** Where something that was put back stands; null if there is nothing. */
+  /** Returns the location of a repaired frame or header copy, or null if there is none. */
   synchronized @Nullable Place mended(long slot, boolean header) {
     @Nullable Mended of = mended.get(slot);
     return of == null ? null : held(header ? of.header : of.frame);
   }
 
-  /** Where an entry, or the copy of its header, stands; null if there is none. */
+  /** Returns the location of an entry or its header copy, or null if there is none. */
   synchronized @Nullable Place place(long slot, boolean copy) {
     return held(placeOf(slot, copy));
   }
 
-  /** Where the entries of a range stand: of a piece of it, at least one slot. */
+  /** Returns the locations for a prefix of the range, covering at least one slot. */
   synchronized Places places(long from, long through, boolean copies, int slots, long bytesMax) {
     List<@Nullable Place> found = new ArrayList<>();
     long bytes = 0;
@@ -240,21 +239,21 @@ final class SegmentIndex {
     return place;
   }
 
-  /** What was looked up is read. */
+  /** Unpins a location's segment after it has been read. */
   synchronized void release(@Nullable Place place) {
     if (place != null) {
       place.segment.readers--;
     }
   }
 
-  /** The same for many. */
+  /** Unpins the segments of all given locations. */
   synchronized void release(Places places) {
     places.places.forEach(this::release);
   }
 
   /**
-   * Takes out the oldest segments in which nothing is needed of what is above {@code slot}, up to
-   * the first that somebody reads, or that is {@code active}.
+   * Removes and returns the oldest segments that hold no live data above {@code slot}. Stops at the
+   * first segment that is pinned or {@code active}.
    */
   synchronized List<Segment> retire(long slot, @Nullable Segment active) {
     List<Segment> retired = new ArrayList<>();

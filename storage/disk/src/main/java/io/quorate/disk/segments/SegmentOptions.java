@@ -5,21 +5,21 @@ package io.quorate.disk.segments;
 import io.quorate.core.check.Check;
 
 /**
- * How segment files are kept.
+ * Options for segment files.
  *
- * @param sync whether every group is synced before it counts as durable
- * @param segmentBytes size of one file, allocated before it is used; a larger group gets a file of
- *     its own size
- * @param spares retired files that are kept to be overwritten, or as many as came free at once
+ * @param sync whether each write group is synced before it counts as durable
+ * @param segmentBytes the preallocated size of one file; a larger write group gets a file sized to
+ *     fit
+ * @param spares the number of retired files kept for reuse; exceeded if more are freed at once
  */
 public record SegmentOptions(boolean sync, long segmentBytes, int spares) {
-  /** Smallest file. */
+  /** Minimum segment size. */
   public static final long BYTES_MIN = 64 << 10;
 
-  /** Largest file: offsets in it are kept in 32 bits. */
+  /** Maximum segment size. Offsets are stored in 32 bits. */
   public static final long BYTES_MAX = 1L << 30;
 
-  /** Refuses sizes that no file can have. */
+  /** Rejects values that are out of range. */
   public SegmentOptions {
     Check.that(
         segmentBytes >= BYTES_MIN && segmentBytes <= BYTES_MAX,

@@ -12,16 +12,18 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the groups of all segments in order and rebuilds the index; decides where the log ends.
+ * Scans all segments in order, rebuilds the index and determines where the log ends.
  *
- * <p>A group is written only after the one before it was synced. So whatever is found of a later
- * group proves that all before it had been synced: what is damaged there is damage, and the rules
- * above decide by the copies of the headers. Only the last group may be torn. It counts if all of
- * it is whole, or if the marker claims that it was synced; else it was never acknowledged.
+ * <p>A write group is written only after its predecessor was synced, so any trace of a group proves
+ * that all earlier groups were synced. Bad data in those is corruption rather than a torn write,
+ * and log verification handles it using the header copies. Only the last group can be torn. It is
+ * kept if it is intact or the marker records it as synced. Otherwise it is treated as never
+ * acknowledged.
  *
- * <p>A group of which neither block can be read, with later ones behind it in the same segment, is
- * lost: nobody knows what was in it. That is a fault. If a further segment follows, which begins
- * with all records, the log begins there, and the proof tells whether an entry is missing.
+ * <p>If both blocks of a group are unreadable and later groups follow in the same segment, the
+ * group's contents are unknown, which is a storage fault. However, if another segment follows, the
+ * log restarts there, since each segment begins with all records. Log verification then detects any
+ * missing entry.
  */
 final class SegmentScan {
   private static final int CRC_STEP_BYTES = 128 << 10;
@@ -44,9 +46,9 @@ final class SegmentScan {
   }
 
   /**
-   * Fills an index with what the segments hold.
+   * Populates an index from the segments.
    *
-   * @param claimed number of the last group that is known to have been synced; 0 if none is
+   * @param claimed the number of the last group known to be synced, or 0 if none
    */
   static SegmentScan of(List<Segment> segments, SegmentIndex index, long claimed)
       throws IOException {
@@ -78,7 +80,7 @@ final class SegmentScan {
     }
   }
 
-  /** The very next group, if it begins on the next page; null if not. */
+  /** Returns the next consecutive group if it starts at the next page boundary, or null. */
   private @Nullable GroupBlock onNextPage(SegmentWindow window, Segment segment, long position)
       throws IOException {
     long page = GroupBlock.nextPage(position);
@@ -92,7 +94,10 @@ final class SegmentScan {
     return last == null || block.number > last.number;
   }
 
-  /** The first group that something is found of, from a place on where none begins. */
+  /**
+   * Searches forward from {@code from} for either block of a later group. Returns null if there is
+   * none.
+   */
   private @Nullable GroupBlock search(SegmentWindow window, Segment segment, long from)
       throws IOException {
     for (long at = from; at < segment.size(); at += GroupBlock.ALIGNMENT) {
@@ -124,7 +129,7 @@ final class SegmentScan {
     highestSeen = block.number;
   }
 
-  /** The group before the one just found had been synced. */
+  /** Applies the pending group to the index, once it is known not to be torn. */
   private void settle() {
     GroupBlock group = last;
     Segment segment = active;
@@ -169,27 +174,27 @@ final class SegmentScan {
     return (int) crc.getValue() == group.bodyCrc;
   }
 
-  /** Number of the last group behind which nothing is lost. */
+  /** Returns the number of the last group before any gap. */
   long number() {
     return lostBehind >= 0 ? lostBehind : number;
   }
 
-  /** Number of the last group that later ones prove to have been synced. */
+  /** Returns the number of the last group that the scan shows to have been synced. */
   long syncedNumber() {
     return Math.max(highestSeen - 1, number());
   }
 
-  /** The segment in which the log ends; null if there is none. */
+  /** Returns the segment in which the log ends, or null if there is none. */
   @Nullable Segment active() {
     return active;
   }
 
-  /** Where the next group goes. */
+  /** Returns the offset at which writing resumes. */
   long end() {
     return end;
   }
 
-  /** Refuses a log that has lost a group in its middle. */
+  /** Throws if a group is missing from the middle of the log. */
   void refuseLost(Path path) {
     if (lostBehind >= 0) {
       throw new StorageFault(
@@ -200,13 +205,12 @@ final class SegmentScan {
   }
 
   /**
-   * Overwrites what a torn group left behind the end, so that nothing of it can ever be taken for
-   * part of a group that is written there; and makes durable what was found.
+   * Makes the recovered log durable. First zeroes the remains of a torn group, so that they cannot
+   * be mistaken for part of a group written there later.
    *
-   * <p>Some of that may only stand in the memory of the operating system: a process that is killed
-   * leaves it there to be written, and a failed sync leaves it there as if it had been. So the last
-   * group is written again. Those before it were synced before it was begun, unless they were
-   * written without syncs.
+   * <p>Recovered data may exist only in the page cache: a killed process leaves dirty pages, and a
+   * failed sync leaves unwritten pages marked clean. The last group is therefore rewritten. Earlier
+   * groups were synced before it was started, unless syncing was disabled.
    */
   void settleOnDisk(List<Segment> segments, boolean sync) throws IOException {
     Segment segment = active;

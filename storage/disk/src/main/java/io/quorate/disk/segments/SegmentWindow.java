@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A segment read from front to back through one buffer. What the disk cannot read stands there as
- * zeros: it is damaged like any other wrong byte. Not safe for several threads.
+ * A buffered sequential reader for a segment. Unreadable sectors are returned as zeros and so are
+ * handled like any other corruption. Not thread-safe.
  */
 final class SegmentWindow {
   private static final int BYTES = 256 << 10;
@@ -60,7 +60,7 @@ final class SegmentWindow {
     return (int) (position - begin);
   }
 
-  /** Fills an array; with zeros beyond the end of the file. */
+  /** Fills an array, padding with zeros past the end of the file. */
   private void read(long position, byte[] into) throws IOException {
     Arrays.fill(into, (byte) 0);
     try {
@@ -85,7 +85,7 @@ final class SegmentWindow {
       } catch (ClosedChannelException e) {
         throw e;
       } catch (IOException e) {
-        // This one stays zero.
+        // Leave the unreadable sector as zeros.
       }
       at += length;
     }

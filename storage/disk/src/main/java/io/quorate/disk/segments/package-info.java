@@ -1,12 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: A log in segment files of our own: preallocated, written once, recycled. Each synced
- * group of changes is one piece of a file ({@link io.quorate.disk.segments.GroupBlock} says how it
- * looks) and an index in memory tells where each slot stands.
+ * Internal: A log stored in preallocated, recycled segment files, in which data is written only
+ * once. Each write group is a contiguous range of one file (see {@link
+ * io.quorate.disk.segments.GroupBlock} for the format). An in-memory index maps slots to locations.
  *
  * <p>Starting points: {@link io.quorate.disk.segments.SegmentFiles}, then {@link
- * io.quorate.disk.segments.SegmentScan} for what is found after a crash; why, in {@code
+ * io.quorate.disk.segments.SegmentScan} for crash recovery. The rationale is in {@code
  * docs/adr/0010-segment-files.md}.
  */
 @NullMarked
