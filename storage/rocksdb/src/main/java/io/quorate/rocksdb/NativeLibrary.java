@@ -21,13 +21,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Brings RocksDB's native code into the process, once.
+ * Loads RocksDB's native library once per process.
  *
- * <p>Left to itself, RocksDB unpacks 17 MB into a new temporary file at every start and removes it
- * at an orderly end only: every killed process leaves one behind. So it is unpacked once for a user
- * and a release, into a directory that only that user may write, and compared with the jar before
- * it is used. Where temporary files cannot be written or executed, as on hardened machines, it is
- * unpacked beside the log. Where that does not work either, RocksDB does it its own way.
+ * <p>By default RocksDB extracts 17 MB to a new temporary file on every start and deletes it only
+ * on a clean exit, so every killed process leaks a file. This class extracts the library once per
+ * user and release, into a directory that only that user can write, and checks it against the jar
+ * before use. If temporary files cannot be written or executed, as on hardened hosts, it extracts
+ * the library next to the log. If that also fails, it falls back to RocksDB's own loader.
  */
 final class NativeLibrary {
   private static boolean loaded;
@@ -36,13 +36,13 @@ final class NativeLibrary {
   private NativeLibrary() {}
 
   /**
-   * Loads it, unless that is done.
+   * Loads the library if it is not loaded yet.
    *
-   * @param log where the log is: a folder that surely can be written
+   * @param log the log directory, whose parent is known to be writable
    */
   static synchronized void load(Path log) {
     if (failure != null) {
-      throw new StorageFault(failure); // RocksDB would wait for ever for its first attempt
+      throw new StorageFault(failure); // on a retry RocksDB would wait forever for the first load
     }
     if (!loaded) {
       Path beside = log.resolveSibling("native");
@@ -66,7 +66,7 @@ final class NativeLibrary {
     }
   }
 
-  /** A directory that is there and belongs to this user alone. */
+  /** Provides an existing directory that is private to the current user. */
   private interface Home {
     Path directory(long crc) throws IOException;
   }
@@ -84,7 +84,7 @@ final class NativeLibrary {
     }
   }
 
-  /** Directory with the library in it; null if it cannot be there. */
+  /** Extracts the library if necessary. Returns its directory, or null on failure. */
   private static @Nullable Path unpacked(Home home) {
     try {
       String name = Environment.getJniLibraryFileName("rocksdb");
@@ -95,7 +95,7 @@ final class NativeLibrary {
       long size = jar.getJarEntry().getSize();
       long crc = jar.getJarEntry().getCrc();
       Path directory = home.directory(crc);
-      // Under the name by which RocksDB looks for a library outside of its jar.
+      // RocksDB expects this file name for a library outside its jar.
       Path library = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
       if (!isSame(library, size, crc)) {
         unpack(resource, library);
@@ -119,7 +119,7 @@ final class NativeLibrary {
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
-    // What we create belongs to us: that is how we learn our own name as files have it.
+    // Create a file to find out which owner the file system assigns to this process.
     Path mine = Files.createTempFile(directory, "owner", ".tmp");
     boolean ours =
         Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(mine));
@@ -145,7 +145,7 @@ final class NativeLibrary {
     return found.getValue() == crc;
   }
 
-  /** Another process may do the same: each renames a file of its own, and either is right. */
+  /** Extracts the library. Concurrent processes are safe: each renames its own identical copy. */
   private static void unpack(URL resource, Path library) throws IOException {
     Path fresh = Files.createTempFile(library.getParent(), "unpacking", ".tmp");
     URLConnection connection = resource.openConnection();

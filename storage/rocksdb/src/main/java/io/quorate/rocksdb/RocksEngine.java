@@ -9,7 +9,7 @@ import io.quorate.disk.files.LogFiles;
 import java.nio.file.Path;
 
 /**
- * Keeps logs in RocksDB.
+ * Stores logs in RocksDB.
  *
  * @hidden
  */

@@ -40,9 +40,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB database set up as a log, and the guard of its native memory: calls of any thread and
- * {@link #close} exclude each other, and a call after it is refused instead of reaching freed
- * memory.
+ * A log stored in a RocksDB database. To protect native memory, {@link #close} waits for calls in
+ * progress, and later calls fail instead of accessing freed memory.
  */
 final class RocksFiles implements LogFiles {
   private static final int READ_AHEAD_BYTES = 2 << 20;
@@ -57,7 +56,7 @@ final class RocksFiles implements LogFiles {
   private final RocksDB db;
   private final ColumnFamilyHandle records;
   private final ColumnFamilyHandle entries;
-  // Null in a log of an earlier release that is only looked at.
+  // Null if a log from an earlier release is opened read-only.
   private final @Nullable ColumnFamilyHandle headers;
   private final @Nullable ColumnFamilyHandle mended;
   private final ConcurrentSkipListSet<Long> mendedSlots = new ConcurrentSkipListSet<>();
@@ -94,7 +93,7 @@ final class RocksFiles implements LogFiles {
     return open(path, options, false);
   }
 
-  /** Opens an existing database to look at it; changes nothing. */
+  /** Opens an existing database without modifying it. */
   static RocksFiles openReadOnly(Path path) {
     return open(path, LogOptions.DEFAULT, true);
   }
@@ -144,7 +143,10 @@ final class RocksFiles implements LogFiles {
     }
   }
 
-  /** Whether a log has copies of its headers: those of earlier releases get them when opened. */
+  /**
+   * Returns true if the log has header copies. Logs from earlier releases gain them when opened for
+   * writing.
+   */
   private static boolean hasHeaders(Path path) throws RocksDBException {
     try (Options options = new Options()) {
       for (byte[] family : RocksDB.listColumnFamilies(options, path.toString())) {
@@ -173,19 +175,18 @@ final class RocksFiles implements LogFiles {
     return new DBOptions()
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
-        // The marker tells whether what this mode drops had been synced; only this mode lets
-        // retired log files be overwritten (docs/adr/0002-rocksdb-log.md).
+        // The marker detects whether this mode dropped synced data. It is the only mode that allows
+        // recycling log files (docs/adr/0002-rocksdb-log.md).
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setRecycleLogFileNum(options.recycledLogFiles())
-        // What the write-ahead log held goes into new, synced files when it is opened. After a sync
-        // that failed, the old one may have its end in memory alone.
+        // Flush the write-ahead log to new, synced files on open. After a failed sync, its tail may
+        // exist only in the page cache.
         .setAvoidFlushDuringRecovery(false)
-        // Both families leave memory together, so that a write-ahead log is never held by the
-        // other.
+        // Flush the column families together, so that none of them pins an old write-ahead log.
         .setAtomicFlush(true)
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false)
-        // A disk that failed once is not trusted again: no resuming behind our back.
+        // Do not resume automatically: a disk that has failed once is no longer trusted.
         .setMaxBgErrorResumeCount(0)
         .setMaxOpenFiles(-1)
         .setMaxBackgroundJobs(2)
@@ -204,8 +205,8 @@ final class RocksFiles implements LogFiles {
     return new ColumnFamilyOptions()
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(4)
-        // A table file leaves level 0 at once. Slots ascend, so it overlaps nothing and is moved,
-        // not rewritten; and only files below level 0 can be dropped whole.
+        // Compact level 0 immediately, because only files in deeper levels can be dropped whole.
+        // Slots ascend, so a new file overlaps no other and is moved rather than rewritten.
         .setLevelZeroFileNumCompactionTrigger(1)
         .setTargetFileSizeBase(2 * memtableBytes)
         .setMaxBytesForLevelBase(1L << 40)
@@ -216,13 +217,12 @@ final class RocksFiles implements LogFiles {
             new BlockBasedTableConfig().setBlockSize(32 << 10).setNoBlockCache(true));
   }
 
-  /** Where it is. */
   @Override
   public Path path() {
     return path;
   }
 
-  /** Runs a call that may not meet {@link #close}. */
+  /** Runs a call that must not overlap with {@link #close}. */
   <T extends @Nullable Object> T guarded(String operation, Call<T> call) {
     guard.readLock().lock();
     try {
@@ -243,38 +243,32 @@ final class RocksFiles implements LogFiles {
         e);
   }
 
-  /** One of the few records beside the entries. */
   @Override
   public byte @Nullable [] record(LogRecord record) {
     return this.<byte @Nullable []>guarded("read a record", () -> db.get(records, record.key()));
   }
 
-  /** The frame of one entry, unchecked. */
   @Override
   public byte @Nullable [] entry(long slot) {
     return this.<byte @Nullable []>guarded(
         "read slot " + slot, () -> db.get(entries, RocksKeys.key(slot)));
   }
 
-  /** The copy of a header, unchecked; null if there is none that RocksDB can read. */
   @Override
   public byte @Nullable [] header(long slot) {
     return readable(headers, RocksKeys.key(slot));
   }
 
-  /** The copy of a header that was put back, unchecked; null if there is none. */
   @Override
   public byte @Nullable [] mendedHeader(long slot) {
     return mendedSlots.contains(slot) ? readable(mended, RocksKeys.mendedHeaderKey(slot)) : null;
   }
 
-  /** Whether an entry or a header was put back at a slot. */
   @Override
   public boolean isMended(long slot) {
     return mendedSlots.contains(slot);
   }
 
-  /** The frame of an entry that was put back, unchecked; null if there is none. */
   @Override
   public byte @Nullable [] mended(long slot) {
     return mendedSlots.contains(slot) ? readable(mended, RocksKeys.mendedKey(slot)) : null;
@@ -298,12 +292,11 @@ final class RocksFiles implements LogFiles {
         });
   }
 
-  /** Shows all slots of a range, whatever stands there or not. */
   @Override
   public void walk(long from, long through, boolean ahead, SlotVisitor visitor) {
     Walk walk = new Walk(from, visitor);
     while (walk.next <= through && !walk.stopped) {
-      // An iterator goes no further than to the first damaged block: the next one begins behind it.
+      // An iterator stops at the first corrupt block, so start a new one after that block.
       @Nullable Damage damage = visitUntilDamage(walk.next, through, ahead, walk);
       if (damage == null) {
         walk.skip(through, "it is missing");
@@ -313,7 +306,7 @@ final class RocksFiles implements LogFiles {
     }
   }
 
-  /** Gives a name to what is not there. */
+  /** An adapter that also reports the missing slots between entries. */
   private static final class Walk implements Visitor {
     private final SlotVisitor visitor;
     private long next;
@@ -342,8 +335,8 @@ final class RocksFiles implements LogFiles {
   }
 
   /**
-   * Shows entries of {@code [from, through]} in order, as one moment of the database has them,
-   * until one cannot be read; null if there was no damage.
+   * Visits the entries in {@code [from, through]} in a consistent view of the database until one is
+   * unreadable. Returns the unreadable range, or null if there is none.
    */
   @Override
   public @Nullable Damage visitUntilDamage(
@@ -351,7 +344,6 @@ final class RocksFiles implements LogFiles {
     return visitUntilDamage(entries, from, through, ahead, visitor);
   }
 
-  /** The same with the copies of the headers. */
   @Override
   public @Nullable Damage visitHeaders(long from, long through, Visitor visitor) {
     ColumnFamilyHandle family = headers;
@@ -390,7 +382,7 @@ final class RocksFiles implements LogFiles {
         });
   }
 
-  /** Damage spoils a whole block of a table file: finds where the next sound one begins. */
+  /** Returns the last slot of an unreadable range. Corruption affects a whole table file block. */
   private long lastUnreadable(ColumnFamilyHandle family, long first, long through) {
     long last = first;
     while (last < through && last - first < PROBES_MAX && isUnreadable(family, last + 1)) {
@@ -408,13 +400,12 @@ final class RocksFiles implements LogFiles {
     }
   }
 
-  /** Sequence number of the last change. */
   @Override
   public long sequence() {
     return guarded("read the sequence number", db::getLatestSequenceNumber);
   }
 
-  /** What RocksDB counts of the entries: flushes, compactions, stalls. */
+  /** Returns RocksDB's flush, compaction and stall statistics for the entries. */
   @Override
   public SortedMap<String, String> statistics() {
     return guarded(
@@ -431,20 +422,20 @@ final class RocksFiles implements LogFiles {
     return space.free() - Math.min(space.free(), unflushed());
   }
 
-  /** What is only in the write-ahead log takes as much again when it moves into a table file. */
+  /** Returns the size of the memtables. Flushing them needs this much additional disk space. */
   private long unflushed() {
     return guarded(
         "see how much room there is",
         () -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
 
-  /** What the write-ahead log told before RocksDB opened it. */
+  /** Returns the value found by scanning the write-ahead logs before RocksDB opened them. */
   @Override
   public long syncedSequence() {
     return syncedSequence;
   }
 
-  /** The changes of one group, in the one batch that the writing thread uses again and again. */
+  /** Adds the changes of one write group to the batch that the writer thread reuses. */
   private final class Batch implements LogChanges {
     private interface Put {
       void run() throws RocksDBException;
@@ -495,7 +486,9 @@ final class RocksFiles implements LogFiles {
       forgetMended(from, through);
     }
 
-    /** Entries stay where they are until their file is dropped: nobody asks. */
+    /**
+     * Deletes only repairs. The entries are no longer read, but remain until their file is dropped.
+     */
     @Override
     public void forgetThrough(long slot) {
       forgetMended(0, slot);
@@ -523,8 +516,8 @@ final class RocksFiles implements LogFiles {
             db.write(writeOptions, batch);
           } catch (RocksDBException e) {
             if (RocksMend.isFull(e)) {
-              // From now on the database takes nothing, this group included, until it is opened
-              // anew: trying again is harmless, and reads go on.
+              // The database now rejects all writes, including this group, until it is reopened.
+              // Retrying is harmless, and reads still work.
               throw new NoSpace("the disk of %s is full: %s".formatted(path, Mend.SPACE), e);
             }
             throw e;
@@ -552,7 +545,7 @@ final class RocksFiles implements LogFiles {
         });
   }
 
-  /** Takes back everything; waits for calls under way. */
+  /** Waits for calls in progress and frees all native resources. */
   @Override
   public void close() {
     guard.writeLock().lock();

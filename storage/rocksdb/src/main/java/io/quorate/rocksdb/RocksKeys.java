@@ -6,26 +6,25 @@ import io.quorate.core.log.Bytes;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Names and keys in RocksDB. Entries have a column family of their own, keyed by slot, big-endian
- * so that keys ascend with slots; the value is the entry's frame as it is. The headers stand in a
- * second one once more, so that damage to an entry leaves known what it was. The few other records
- * stand in the default column family.
+ * Column family names and key encodings. Entry frames are stored unchanged in their own column
+ * family, keyed by big-endian slot so that keys sort in slot order. A second family holds header
+ * copies, so that a corrupt entry can still be identified. Metadata records are in the default
+ * family.
  */
 final class RocksKeys {
   /** Column family of the entries. */
   static final byte[] ENTRIES = utf8("entries");
 
-  /** Column family of the copies of the entries' headers, keyed as they are. */
+  /** Column family of the header copies, which use the same keys as the entries. */
   static final byte[] HEADERS = utf8("headers");
 
   /**
-   * Column family of what was damaged and put back: entries and copies of headers. Apart from the
-   * damage, because a table file that overlaps a damaged one would be merged with it, and the merge
-   * would fail.
+   * Column family of repaired entries and header copies. It is separate because RocksDB would
+   * compact an overlapping table file with the corrupt one, and that compaction would fail.
    */
   static final byte[] MENDED = utf8("mended");
 
-  /** Bytes of a key in the column family of the entries. */
+  /** Length of an entry's key. */
   private static final int KEY_BYTES = 8;
 
   private RocksKeys() {}
@@ -36,17 +35,17 @@ final class RocksKeys {
     return key;
   }
 
-  /** Key of an entry that was put back. */
+  /** Returns the key of a repaired entry. */
   static byte[] mendedKey(long slot) {
     return prefixed('e', slot);
   }
 
-  /** Key of the copy of a header that was put back. */
+  /** Returns the key of a repaired header copy. */
   static byte[] mendedHeaderKey(long slot) {
     return prefixed('h', slot);
   }
 
-  /** The slot of a key of either kind. */
+  /** Extracts the slot from the key of a repaired entry or header copy. */
   static long slotOfMended(byte[] key) {
     byte[] plain = new byte[KEY_BYTES];
     System.arraycopy(key, 1, plain, 0, KEY_BYTES);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** What mends a fault that RocksDB reports. */
+/** Classifies RocksDB errors and suggests fixes for them. */
 final class RocksMend {
   private RocksMend() {}
 

@@ -19,40 +19,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replicated state on the disk, for a {@link RocksStateMachine}: keys and values, sorted by key,
- * byte by byte and without signs. It may be larger than memory, and a snapshot of it holds up
- * commands for milliseconds, whatever its size.
+ * An on-disk key-value store that holds the state of a {@link RocksStateMachine}. Keys are sorted
+ * in unsigned lexicographic byte order. The state may be larger than memory, and a snapshot pauses
+ * commands for only milliseconds regardless of its size.
  *
- * <p>The replicated log is what makes commands durable, so nothing is synced here. After a restart
- * the state is that of the newest snapshot again, and the log brings it up to date. For large
- * states a snapshot leaves a copy by hard links in the folder, which is then taken as it is.
+ * <p>Writes are not synced, because the replicated log makes commands durable. After a restart, the
+ * state is restored from the latest snapshot and the log is replayed. For a large state, taking a
+ * snapshot also leaves a hard-linked checkpoint in the directory, which a restart opens directly.
  *
- * <p>Whatever the disk refuses ends in an {@link IOError}: in a command it stops the replica, since
- * the others go on with a state that this one does not have.
+ * <p>Disk failures are thrown as {@link IOError}. During a command this stops the replica, because
+ * its state would otherwise diverge from the other replicas.
  *
- * <p>Used by one thread at a time, as a state machine is; only what {@link #capture} returns, and
- * {@link #close}, may be used beside it.
+ * <p>Like a state machine, an instance must be used by one thread at a time. Only {@link #close}
+ * and the object returned by {@link #capture} may be used concurrently.
  */
 public final class RocksState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksState.class);
   private static final long CACHE_BYTES = 64L << 20;
 
-  /** Below it a snapshot is read as quickly as a copy is opened. */
+  /** Minimum state size for checkpoints. Below it, reading the snapshot is just as fast. */
   private static final long LARGE_BYTES = 64L << 20;
 
   /**
-   * Says, with the digest as its value, that the state is as it was captured: the next change first
-   * deletes it. So a copy of the database that has it has nothing that came later. No key of users
-   * is empty.
+   * A reserved key that marks the state as unchanged since its capture. Its value is the digest.
+   * The next change deletes it first, so a checkpoint that contains it has no later changes. User
+   * keys are never empty.
    */
   private static final byte[] MARK = {};
 
   private static final byte PUT = 1;
   private static final byte DELETE = 2;
 
-  /** Takes what {@link #scan} finds. */
+  /** Receives the entries found by {@link #scan}. */
   public interface Visitor {
-    /** Returns whether to go on. */
+    /** Visits one entry. Returns true to continue the scan. */
     boolean visit(byte[] key, byte[] value);
   }
 
@@ -62,7 +62,7 @@ public final class RocksState implements AutoCloseable {
   private final MessageDigest sha256 = Checksums.sha256();
   private StateTable table;
 
-  /** Over all changes, so that it costs the same whatever the size of the state. */
+  /** A running hash of all changes. Its cost does not depend on the size of the state. */
   private byte[] digest = new byte[sha256.getDigestLength()];
 
   private boolean marked;
@@ -77,17 +77,17 @@ public final class RocksState implements AutoCloseable {
   /**
    * Opens an empty state.
    *
-   * @param folder of this state alone, and of this replica alone; created if it is missing
-   * @throws StorageFault if it is in use, holds something else, or cannot be written
+   * @param folder a directory used only by this state on this replica; created if missing
+   * @throws StorageFault if the directory is in use, contains unrelated files or is not writable
    */
   public static RocksState open(Path folder) {
     return open(folder, CACHE_BYTES);
   }
 
   /**
-   * The same.
+   * Opens an empty state with a custom cache size.
    *
-   * @param cacheBytes memory for what was read lately, 64 MiB unless said; outside of the Java heap
+   * @param cacheBytes the size of the off-heap read cache; the default is 64 MiB
    */
   public static RocksState open(Path folder, long cacheBytes) {
     return open(folder, cacheBytes, LARGE_BYTES);
@@ -100,7 +100,7 @@ public final class RocksState implements AutoCloseable {
       NativeLibrary.load(opened.live());
       opened.clearLive();
       RocksState state = new RocksState(opened, cacheBytes, largeBytes);
-      // The first capture loads classes, which takes longer than all else: no command waits here.
+      // Class loading dominates the first capture, so do it now, while no command is waiting.
       state.table.view(true).close();
       state.capture().close();
       whole = true;
@@ -114,28 +114,28 @@ public final class RocksState implements AutoCloseable {
     }
   }
 
-  /** The value of a key; null if there is none. */
+  /** Returns the value of a key, or null if the key is absent. */
   public byte @Nullable [] get(byte[] key) {
     return table.get(checked(key));
   }
 
-  /** Gives a key, which must not be empty, a value. */
+  /** Sets the value of a key. The key must not be empty. */
   public void put(byte[] key, byte[] value) {
     Objects.requireNonNull(value, "the value is null: delete the key instead");
     change(PUT, checked(key), value);
     table.put(key, value);
   }
 
-  /** Removes a key, if it is there. */
+  /** Removes a key if it is present. */
   public void delete(byte[] key) {
     change(DELETE, checked(key), MARK);
     table.delete(key);
   }
 
   /**
-   * Shows keys and values in order as they are now, whatever is changed meanwhile.
+   * Visits the entries in key order. Changes made during the scan are not visible to it.
    *
-   * @param from the first key, or what is before it; empty: from the beginning
+   * @param from the inclusive lower bound, or an empty array to start at the first key
    */
   public void scan(byte[] from, Visitor visitor) {
     table.scan(from, (key, value) -> key.length == 0 || visitor.visit(key, value));
@@ -160,7 +160,10 @@ public final class RocksState implements AutoCloseable {
     digest = sha256.digest();
   }
 
-  /** See {@link RocksStateMachine#digest}: equal wherever the same changes were made. */
+  /**
+   * Returns a digest that is equal on all replicas that made the same sequence of changes. See
+   * {@link RocksStateMachine#digest}.
+   */
   public byte[] digest() {
     return digest.clone();
   }
@@ -184,14 +187,16 @@ public final class RocksState implements AutoCloseable {
       if (!isTakenFromCopy(wanted)) {
         load(snapshot, wanted);
       }
-    } catch (IOError e) { // here it is no command that fails: another snapshot may do
+    } catch (IOError e) { // not fatal outside a command: another snapshot may work
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
     }
     digest = wanted;
     marked = true;
   }
 
-  /** A copy stands for the snapshot only if it says the same of itself. */
+  /**
+   * Tries to restore from a checkpoint, which is used only if its digest matches the snapshot's.
+   */
   private boolean isTakenFromCopy(byte[] wanted) throws IOException {
     Path copy = folder.copyOf(wanted);
     if (copy == null) {
@@ -226,14 +231,14 @@ public final class RocksState implements AutoCloseable {
     }
   }
 
-  /** Frees memory and folder; after the node that uses it was closed. */
+  /** Frees native memory and unlocks the directory. Close the node that uses this state first. */
   @Override
   public void close() {
     table.close();
     folder.close();
   }
 
-  /** The state at one moment. */
+  /** A point-in-time view of the state. */
   private final class Captured implements SnapshotSource {
     private final StateTable of;
     private final StateTable.View view;
@@ -249,7 +254,7 @@ public final class RocksState implements AutoCloseable {
 
     @Override
     public void writeTo(OutputStream out) throws IOException {
-      // Before anything else: the sooner, the less of what came later is on the disk.
+      // Create the checkpoint first, to reduce the chance that later changes are flushed into it.
       Path copy = large ? folder.keep(of, digest) : null;
       boolean written = false;
       try {

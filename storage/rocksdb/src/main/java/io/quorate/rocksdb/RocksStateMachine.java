@@ -9,9 +9,10 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link StateMachine} whose whole state is in a {@link RocksState}, and so may be larger than
- * memory: snapshots and digests are done, commands and queries are left to write. Goes together
- * with {@link io.quorate.api.statemachine.TypedStateMachine}:
+ * A {@link StateMachine} that keeps all of its state in a {@link RocksState}, so the state may be
+ * larger than memory. This interface provides snapshots and digests, and implementations provide
+ * commands and queries. It can be combined with {@link
+ * io.quorate.api.statemachine.TypedStateMachine}:
  *
  * <pre>{@code
  * final class Accounts implements TypedStateMachine<Pay, Balance, String>, RocksStateMachine {
@@ -27,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RocksStateMachine extends StateMachine {
 
-  /** Where the state is: always the same object, and all that commands change. */
+  /**
+   * Returns the state. It must always be the same instance, and commands must modify nothing else.
+   */
   RocksState state();
 
   @Override

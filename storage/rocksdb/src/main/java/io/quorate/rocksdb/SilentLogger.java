@@ -5,7 +5,7 @@ package io.quorate.rocksdb;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Logger;
 
-/** Takes RocksDB's own log and drops it: whoever only looks at a directory leaves no file in it. */
+/** Discards RocksDB's info log, so that a read-only open creates no file in the directory. */
 final class SilentLogger extends Logger {
   SilentLogger() {
     super(InfoLogLevel.FATAL_LEVEL);
@@ -13,6 +13,6 @@ final class SilentLogger extends Logger {
 
   @Override
   protected void log(InfoLogLevel level, String message) {
-    // Errors reach us as exceptions.
+    // Errors are also reported as exceptions.
   }
 }

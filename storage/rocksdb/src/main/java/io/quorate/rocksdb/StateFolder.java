@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder of one state.
+ * The directory of one {@code RocksState}.
  *
  * <pre>
- * state-lock            held by the process that uses the folder
- * live                  the database; begins anew at each start
- * kept/NUMBER-DIGEST    states as snapshots have them: hard links to the database's files of then
+ * state-lock            held by the process that uses the directory
+ * live                  the database, recreated on every start
+ * kept/NUMBER-DIGEST    checkpoints: hard links to the database's files at the time of a snapshot
  * </pre>
  *
- * <p>A copy gets its name when all of it is durable. The newest two are kept, as the snapshot of
- * the last one may not be complete yet.
+ * <p>A checkpoint gets its final name once it is fully durable. The latest two are kept, because
+ * the newer one's snapshot may not be complete yet.
  */
 final class StateFolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateFolder.class);
@@ -39,7 +39,10 @@ final class StateFolder implements AutoCloseable {
   private static final String MAKING = ".making";
   private static final int KEPT = 2;
 
-  /** Folders open in this process, whose locks another handle of the file would release. */
+  /**
+   * Directories open in this process. Closing a second handle to a lock file would release the
+   * lock.
+   */
   private static final Set<Path> OPEN = new HashSet<>();
 
   private final Path path;
@@ -52,7 +55,7 @@ final class StateFolder implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Creates it if it is missing, and locks it. */
+  /** Locks the directory, creating it if necessary. */
   static StateFolder open(Path folder) {
     try {
       DurableFiles.createDirectories(folder);
@@ -124,17 +127,17 @@ final class StateFolder implements AutoCloseable {
     }
   }
 
-  /** Where the database is. */
+  /** Returns the path of the live database. */
   Path live() {
     return path.resolve("live");
   }
 
-  /** Makes room for another database. */
+  /** Deletes the live database. */
   void clearLive() throws IOException {
     DurableFiles.delete(live());
   }
 
-  /** Copies, oldest first. */
+  /** Lists the checkpoints, oldest first. */
   private List<Path> copies() throws IOException {
     return Files.isDirectory(kept) ? DurableFiles.list(kept) : List.of();
   }
@@ -143,7 +146,7 @@ final class StateFolder implements AutoCloseable {
     return "-" + HexFormat.of().formatHex(digest);
   }
 
-  /** The copy of a state; null if there is none. */
+  /** Returns the checkpoint with the given digest, or null if there is none. */
   synchronized @Nullable Path copyOf(byte[] digest) throws IOException {
     for (Path copy : copies()) {
       if (copy.toString().endsWith(ending(digest))) {
@@ -154,10 +157,10 @@ final class StateFolder implements AutoCloseable {
   }
 
   /**
-   * Keeps a copy of the state that is in the table's files. Without one a restart takes longer, so
-   * whatever prevents it is only told.
+   * Creates a checkpoint from the table's files. A failure is only logged, because a missing
+   * checkpoint merely slows down a restart.
    *
-   * @return the copy; null if there is none, or was one before
+   * @return the new checkpoint, or null if it could not be created or already existed
    */
   synchronized @Nullable Path keep(StateTable table, byte[] digest) {
     try {
@@ -195,8 +198,8 @@ final class StateFolder implements AutoCloseable {
   }
 
   /**
-   * Makes a database out of the files of another, whose manifest may have grown since they were
-   * listed. Table files never change, so both can have them.
+   * Clones a database whose manifest may have grown since its files were listed. Table files are
+   * immutable, so they are shared through hard links.
    */
   private static void link(Path from, List<String> files, long manifestBytes, Path to)
       throws IOException {
@@ -220,7 +223,7 @@ final class StateFolder implements AutoCloseable {
     }
   }
 
-  /** Makes a copy the database; the copy stays. */
+  /** Replaces the live database with a clone of a checkpoint. */
   void takeOver(Path copy) throws IOException {
     clearLive();
     Files.createDirectories(live());
@@ -234,7 +237,7 @@ final class StateFolder implements AutoCloseable {
     }
   }
 
-  /** Deletes a copy that is of no use. */
+  /** Deletes an unusable checkpoint. */
   synchronized void drop(Path copy) {
     try {
       DurableFiles.delete(copy);

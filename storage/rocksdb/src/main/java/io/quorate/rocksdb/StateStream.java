@@ -12,7 +12,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * A state as a snapshot has it: the same bytes on all replicas, and none of RocksDB's.
+ * The snapshot format of a state. It is identical on all replicas and independent of RocksDB's file
+ * formats.
  *
  * <pre>
  *  8  "QSTATE01"
@@ -28,7 +29,7 @@ final class StateStream {
 
   private StateStream() {}
 
-  /** Shows all entries of a state, and perhaps its mark. */
+  /** Iterates over all entries of a state, possibly including the empty marker key. */
   interface Entries {
     void visit(RocksState.Visitor visitor);
   }
@@ -57,7 +58,7 @@ final class StateStream {
     out.write(new byte[Integer.BYTES]);
   }
 
-  /** Reads one; its bytes were checked below. */
+  /** Parses a snapshot. The underlying stream verifies the checksums. */
   static final class Reader {
     private final DataInputStream in;
     private final byte[] digest;
@@ -78,7 +79,7 @@ final class StateStream {
       return digest;
     }
 
-    /** Goes to the next entry; false at the end. */
+    /** Advances to the next entry. Returns false at the end. */
     boolean next() throws IOException {
       int keyBytes = in.readInt();
       if (keyBytes == 0) {

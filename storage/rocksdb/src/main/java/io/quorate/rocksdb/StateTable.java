@@ -28,12 +28,11 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB database set up as a state that can be lost, and the guard of its native memory, as
- * {@link RocksFiles} is for a log: a call after {@link #close} is refused, and one that takes long
- * ends early.
+ * A RocksDB database for state that need not be durable. Like {@link RocksFiles}, it protects
+ * native memory: {@link #close} aborts long-running calls, and later calls fail.
  *
- * <p>There is one column family and no write-ahead log. So what is in its files at any moment is
- * the state after one of its changes: all earlier ones are in them, and no later one.
+ * <p>There is one column family and no write-ahead log, so the files always reflect a prefix of the
+ * changes.
  */
 final class StateTable implements AutoCloseable {
   private static final int READ_AHEAD_BYTES = 2 << 20;
@@ -44,7 +43,7 @@ final class StateTable implements AutoCloseable {
     T run() throws RocksDBException;
   }
 
-  /** What a copy is made of, as long as this is open. */
+  /** Copies the database's files, which are not deleted during the call. */
   interface Copier {
     void copy(List<String> files, long manifestBytes) throws IOException;
   }
@@ -66,7 +65,7 @@ final class StateTable implements AutoCloseable {
     this.natives = natives;
   }
 
-  /** Opens or creates it. */
+  /** Opens or creates the database. */
   static StateTable open(Path path, long cacheBytes) {
     List<AbstractImmutableNativeReference> natives = new ArrayList<>();
     boolean opened = false;
@@ -98,12 +97,13 @@ final class StateTable implements AutoCloseable {
     options
         .setCreateIfMissing(true)
         .setWriteBufferSize(64 << 20)
-        // Commands wait for the disk only when it is far behind: a snapshot ends a memtable early.
+        // Snapshots flush memtables early. Use high limits, so that commands stall only if the disk
+        // is far behind.
         .setMaxWriteBufferNumber(6)
         .setLevelZeroSlowdownWritesTrigger(40)
         .setLevelZeroStopWritesTrigger(80)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        // What was not flushed is in the replicated log.
+        // Unflushed changes can be replayed from the replicated log.
         .setAvoidFlushDuringShutdown(true)
         .setMaxBgErrorResumeCount(0)
         .setMaxBackgroundJobs(2)
@@ -114,7 +114,6 @@ final class StateTable implements AutoCloseable {
         .setKeepLogFileNum(1);
   }
 
-  /** Where it is. */
   Path path() {
     return path;
   }
@@ -133,7 +132,10 @@ final class StateTable implements AutoCloseable {
     }
   }
 
-  /** An error, not an exception: that would pass for a result, which all replicas have alike. */
+  /**
+   * Creates an {@code IOError}. An exception would be treated as a command result, which must be
+   * the same on all replicas.
+   */
   private IOError failure(String operation, String why, @Nullable Throwable cause) {
     return new IOError(
         new IOException("cannot %s the state in %s: %s".formatted(operation, path, why), cause));
@@ -167,7 +169,7 @@ final class StateTable implements AutoCloseable {
         });
   }
 
-  /** About how much there is, on the disk and on its way there. */
+  /** Returns the approximate total size of the table files and memtables. */
   long sizeBytes() {
     return guarded(
         "measure",
@@ -176,7 +178,7 @@ final class StateTable implements AutoCloseable {
                 + db.getLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
 
-  /** Shows entries in order, as they are now, until the visitor has enough. */
+  /** Visits a consistent view of the entries in key order until the visitor returns false. */
   void scan(byte[] from, RocksState.Visitor visitor) {
     guarded(
         "read",
@@ -201,8 +203,8 @@ final class StateTable implements AutoCloseable {
   }
 
   /**
-   * The state at the moment of {@link #view}. It holds the files and memory of then, rather than
-   * have RocksDB keep each value that is replaced meanwhile, and pass over the later ones.
+   * The state at the time of {@link #view}. It pins the files and memtables of that time, so
+   * RocksDB need not retain each overwritten value or skip newer ones while reading.
    */
   final class View implements AutoCloseable {
     private final RocksIterator all;
@@ -211,7 +213,7 @@ final class StateTable implements AutoCloseable {
       this.all = all;
     }
 
-    /** Shows all entries in order. */
+    /** Visits all entries in key order. */
     void scan(RocksState.Visitor visitor) {
       guarded(
           "read",
@@ -237,9 +239,9 @@ final class StateTable implements AutoCloseable {
   }
 
   /**
-   * Takes a view, which costs next to nothing.
+   * Creates a point-in-time view, which is cheap.
    *
-   * @param flush whether to send all of it to the disk, without waiting
+   * @param flush whether to start an asynchronous memtable flush
    */
   View view(boolean flush) {
     return guarded(
@@ -262,7 +264,7 @@ final class StateTable implements AutoCloseable {
         });
   }
 
-  /** Waits until all is in files that was sent there; returns whether it is. */
+  /** Waits for pending flushes. Returns false on timeout or if the table is closing. */
   private boolean isFlushed() {
     for (int looks = 0; looks < LOOKS_MAX && !closing; looks++) {
       if (guarded("measure", () -> db.getLongProperty("rocksdb.num-immutable-mem-table")) == 0) {
@@ -273,7 +275,7 @@ final class StateTable implements AutoCloseable {
     return false;
   }
 
-  /** Shows the files of this moment, which stay until the copier is done. */
+  /** Passes the current files to the copier, with file deletion disabled until it returns. */
   void copy(Copier copier) throws IOException {
     if (!isFlushed()) {
       throw new IOException("the disk did not take the state in " + path + " in time");
@@ -298,7 +300,7 @@ final class StateTable implements AutoCloseable {
     }
   }
 
-  /** Ends what is under way, and takes back everything. */
+  /** Aborts calls in progress and frees all native resources. */
   @Override
   public void close() {
     closing = true;

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What RocksDB's write-ahead logs themselves tell about what must be in them.
+ * Scans RocksDB's write-ahead logs to determine how much data must have been synced.
  *
- * <p>A group is written only after the one before it was synced. So the beginning of a record,
- * found sound anywhere, proves that everything before it had been synced, also what RocksDB cannot
- * read any more and silently drops. This catches a log that is damaged in its middle even when a
- * power loss has taken back the marker; a torn end proves nothing, for nothing begins behind it.
+ * <p>A write group is written only after its predecessor was synced. A valid start of a record
+ * therefore proves that all earlier records were synced, including those that RocksDB can no longer
+ * read and silently drops. This detects corruption in the middle of the log even if a power loss
+ * rolled back the marker. A torn tail is not flagged, because no record starts after it.
  *
- * <p>Knows just enough of the files: blocks of 32 KiB; in them pieces with a masked CRC32C, a
- * length, a type, and the number of the log (in files that are overwritten, what remains of a
- * former log has another one); a batch begins with its sequence number. A layout that it does not
- * know yields no evidence, never a wrong one.
+ * <p>Only a small part of the format is parsed. A file consists of 32 KiB blocks of fragments. Each
+ * fragment has a masked CRC32C, a length, a type and, in recycled files, a log number that
+ * identifies stale data. A batch starts with its sequence number. An unknown layout yields no
+ * evidence rather than false evidence.
  */
 final class WalEvidence {
   private static final int BLOCK_BYTES = 32 * 1024;
@@ -45,8 +45,8 @@ final class WalEvidence {
   }
 
   /**
-   * The highest sequence number with which a batch begins in any log of a database that is not
-   * open; everything below it had been synced. 0 if there is no such batch.
+   * Returns the highest starting sequence number of any batch in the logs of a closed database, or
+   * 0 if there is none. All lower sequence numbers were synced.
    */
   static long lastBegun(Path database) throws IOException {
     if (!Files.isDirectory(database)) {
@@ -91,7 +91,10 @@ final class WalEvidence {
     return filled;
   }
 
-  /** Every block begins with a piece; behind a damaged one, its length may still be right. */
+  /**
+   * Scans one block, which always starts with a fragment. Continues past a corrupt fragment, whose
+   * length may still be correct.
+   */
   private void scanBlock(int filled) {
     int at = 0;
     while (at + HEADER_BYTES <= filled) {

@@ -8,10 +8,10 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.StoragePlugin;
 
 /**
- * The storage under its former name, for programs that list their plugins themselves, as those in
- * one jar do.
+ * The disk storage plugin under its former name, for applications that list their plugins
+ * explicitly, such as those packaged as a single jar.
  *
- * @deprecated {@link DiskStoragePlugin} is the same
+ * @deprecated use {@link DiskStoragePlugin}, which is equivalent
  */
 @Deprecated
 public final class RocksStoragePlugin implements StoragePlugin {
