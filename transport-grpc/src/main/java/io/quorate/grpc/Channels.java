@@ -16,33 +16,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections in the one way that suits all of this module. */
+/** Creates gRPC channels with the settings used throughout this module. */
 public final class Channels {
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
 
-  /** The shortest that gRPC allows a client. */
+  /** The shortest keepalive interval that gRPC allows a client. */
   private static final int KEEP_ALIVE_SECONDS = 10;
 
-  /** Room for what is on the way, so that a fast line is not held up by its round trips. */
+  /** The flow control window, large enough that round trips do not throttle a fast link. */
   public static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
 
   private Channels() {}
 
   /**
-   * Looks the host up and prepares a channel of one connection, which connects at the first call.
+   * Resolves the host and creates a single-connection channel, which connects on its first call.
    *
-   * <p>Calls are answered on the event loops. Nothing is retried, compressed, or sent through a
-   * proxy. (gRPC's own way to find a host logs a warning whenever a name is unknown.)
+   * <p>Call listeners run on the event loops. Retries, compression and proxies are disabled. gRPC's
+   * own resolver is avoided because it logs a warning for every unknown name.
    *
-   * <p>Whatever goes wrong, in {@code opened} too, is told to {@code failed}: this runs on threads
-   * that nobody watches, and who waits for the connection must not wait for ever. Both are called
-   * before this returns if nothing has to be read: no name service, no certificates.
+   * <p>Every failure, including one thrown by {@code opened}, is passed to {@code failed}.
+   * Otherwise it would be lost on a background thread and the caller would wait forever. The
+   * callbacks run before this method returns unless a DNS lookup, certificates or a token are
+   * needed.
    *
-   * @param attempt number of the attempt; a host with several addresses gets each in turn
-   * @param tls null for plain text
-   * @param token sent with each call; null if there is none
-   * @param messageBytesMax largest message accepted
+   * @param attempt the attempt number, used to rotate through the host's addresses
+   * @param tls the TLS files, or null for plaintext
+   * @param token the token sent with each call, or null
+   * @param messageBytesMax the maximum inbound message size
    */
   public static void open(
       Endpoint endpoint,
@@ -74,7 +75,7 @@ public final class Channels {
     }
     try {
       Thread.ofVirtual().name("quorate-grpc-open").start(work);
-    } catch (OutOfMemoryError e) { // the system gives no more threads
+    } catch (OutOfMemoryError e) { // cannot create more threads
       failed.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
     }
   }
@@ -105,7 +106,7 @@ public final class Channels {
             .proxyDetector(to -> null);
     loops.options().forEach(builder::withOption);
     if (tls != null && !endpoint.isLiteral()) {
-      builder.overrideAuthority(IDN.toASCII(endpoint.host())); // what the certificate must name
+      builder.overrideAuthority(IDN.toASCII(endpoint.host())); // must match the certificate
     }
     if (token != null) {
       builder.intercept(

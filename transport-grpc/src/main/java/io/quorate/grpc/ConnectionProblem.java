@@ -10,45 +10,45 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why there is no connection, in words that tell what to mend.
+ * The reason for a connection failure, with a suggested fix where one is known.
  *
- * @param text one sentence or two, with the address
+ * @param text a short message that includes the address
  */
 public record ConnectionProblem(Kind kind, String text) {
 
-  /** What sort of trouble it is. */
+  /** The category of a connection failure. */
   public enum Kind {
-    /** Nobody answers there, or not at the moment. */
+    /** The address does not respond, possibly only temporarily. */
     UNREACHABLE,
-    /** Something answers, but it is no Quorate replica. */
+    /** The server at the address is not a Quorate replica. */
     NOT_QUORATE,
-    /** One side speaks TLS and the other does not, or a certificate is not accepted. */
+    /** Only one side uses TLS, or a certificate was rejected. */
     TLS,
-    /** The other side belongs to another group. */
+    /** The remote node belongs to a different group. */
     OTHER_GROUP,
-    /** The other side speaks another version of the protocol. */
+    /** The remote node uses a different protocol version. */
     OTHER_VERSION,
-    /** The other side is not the node that should be there. */
+    /** The remote node is not the expected one. */
     OTHER_NODE,
-    /** The members of the group are not configured alike. */
+    /** The members' configurations do not match. */
     OTHER_CONFIGURATION,
-    /** One of the two has lost the memory with which the other one met it, and must recover. */
+    /** One replica has lost state since the two were last connected, and must recover. */
     WITHOUT_MEMORY,
-    /** The replica there is starting, or closing. */
+    /** The remote replica is starting or shutting down. */
     NOT_READY,
-    /** The replica there does not let this client do that. */
+    /** The client is not authorized for the operation. */
     NOT_ALLOWED
   }
 
-  /** Whether only a change of somebody's configuration can mend it. */
+  /** Returns true if the problem needs operator action, such as a configuration change. */
   public boolean lasting() {
     return kind != Kind.UNREACHABLE && kind != Kind.NOT_READY;
   }
 
   /**
-   * Reads the status that ended a connection before its handshake was over.
+   * Classifies the status of a connection that closed before its handshake completed.
    *
-   * @param tls what this side has to show; null for plain text
+   * @param tls the local TLS files, or null for plaintext
    */
   public static ConnectionProblem of(Endpoint endpoint, Status status, @Nullable TlsFiles tls) {
     Throwable cause = status.getCause();
@@ -60,7 +60,7 @@ public record ConnectionProblem(Kind kind, String text) {
     boolean answered =
         !has(cause, ConnectException.class) && !has(cause, UnknownHostException.class);
     if (tls != null && answered) {
-      // The other side says little or nothing of why it refuses a certificate.
+      // The remote side rarely reports why it rejected a certificate.
       String expired = TlsIdentity.expired(tls, cause, endpoint);
       if (expired != null) {
         return new ConnectionProblem(

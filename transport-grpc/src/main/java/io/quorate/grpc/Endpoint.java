@@ -9,15 +9,15 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /**
- * Where a replica listens.
+ * The network address of a replica.
  *
- * @param host name or address; an IPv6 address stands without brackets
- * @param port 0 lets the system choose, for servers only
+ * @param host a host name or IP address; IPv6 addresses have no brackets
+ * @param port the port; servers may use 0 for an ephemeral port
  */
 public record Endpoint(String host, int port) {
   private static final Pattern IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
 
-  /** Refuses an empty host and a port that does not exist. */
+  /** Rejects a blank host or an out-of-range port. */
   public Endpoint {
     if (host.isBlank()) {
       throw new IllegalArgumentException("an address needs a host, as in \"10.0.0.1:7101\"");
@@ -28,7 +28,7 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Reads {@code host:port} or {@code [ipv6]:port}. */
+  /** Parses {@code host:port} or {@code [ipv6]:port}. */
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon <= 0 || colon == text.length() - 1) {
@@ -48,37 +48,37 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Whether the host is an address and no name. */
+  /** Returns true if the host is an IP address literal. */
   boolean isLiteral() {
     return host.indexOf(':') >= 0 || IPV4.matcher(host).matches();
   }
 
-  /** Whether what is sent there stays on this machine; asks no name service. */
+  /** Returns true if the host is {@code localhost} or a loopback address. Does not query DNS. */
   public boolean isLoopback() {
     try {
       return host.equals("localhost")
           || isLiteral() && InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {
-      return false; // not an address after all
+      return false; // not a valid address literal
     }
   }
 
-  /** Whether the host can be found without asking a name service elsewhere. */
+  /** Returns true if the host can be resolved without querying DNS. */
   boolean isLocalOrLiteral() {
     return host.equals("localhost") || isLiteral();
   }
 
-  /** Looks the host up; may block on the name service. */
+  /** Resolves the host. May block on DNS. */
   public InetSocketAddress resolve() throws UnknownHostException {
     return resolve(0);
   }
 
   /**
-   * Looks the host up, anew each time; may block on the name service. The result does not know the
-   * name: gRPC takes names for parts of a URI, and throws at those that have an underscore or end
-   * in a number, as containers' do.
+   * Resolves the host on every call. May block on DNS. The result omits the host name, because gRPC
+   * parses names as part of a URI and rejects those that contain an underscore or end in a number,
+   * as container names often do.
    *
-   * @param attempt a host with several addresses gives each in turn
+   * @param attempt the attempt number, used to rotate through the host's addresses
    */
   InetSocketAddress resolve(int attempt) throws UnknownHostException {
     InetAddress[] addresses = InetAddress.getAllByName(host);
@@ -90,7 +90,7 @@ public record Endpoint(String host, int port) {
     return new InetSocketAddress(nameless, port);
   }
 
-  /** As {@link #parse} reads it. */
+  /** Returns the address in the format that {@link #parse} accepts. */
   @Override
   public String toString() {
     return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;

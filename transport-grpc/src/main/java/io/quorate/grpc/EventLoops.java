@@ -25,17 +25,17 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * The threads of all connections of this process: a few, shared by every server and client in it,
- * made at first use and kept, as daemons, until the process ends. Everything in this module runs on
- * them, so nothing here may block.
+ * The I/O threads shared by all servers and clients in this process. They are daemon threads that
+ * are created on first use and live until the process exits. This module's callbacks run on them
+ * and must not block.
  */
 public final class EventLoops {
   private static final long UNSENT_BYTES = 128 << 10;
   private static final String SHADED = "io.grpc.netty.shaded.io.netty.";
 
   /**
-   * Where gRPC tells, with a stack trace, of every stranger who knocks at a server's port; a field,
-   * because java.util.logging forgets the level of a logger that nobody holds.
+   * The logger to which gRPC writes a stack trace for every invalid inbound connection. It is held
+   * in a field because java.util.logging loses the level of an unreferenced logger.
    */
   private static final Logger STRANGERS =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
@@ -57,14 +57,14 @@ public final class EventLoops {
     }
   }
 
-  /** The event loops of this process. */
+  /** Returns the process-wide instance. */
   public static EventLoops shared() {
     return Shared.INSTANCE;
   }
 
   /**
-   * Options of connections. What the system has taken of a connection's bytes nothing overtakes any
-   * more, so it is to take little more than what is on the line; only Linux can be told.
+   * Returns socket options that limit the unsent data in the kernel, because priority messages
+   * cannot overtake that data. Only Linux supports this.
    */
   public Map<ChannelOption<Long>, Long> options() {
     return channelType == EpollSocketChannel.class
@@ -72,24 +72,24 @@ public final class EventLoops {
         : Map.of();
   }
 
-  /** The event loops, for gRPC's builders. */
+  /** Returns the event loop group, for gRPC's builders. */
   public EventLoopGroup group() {
     return group;
   }
 
-  /** Kind of socket that fits the event loops. */
+  /** Returns the socket channel type that matches the event loops. */
   public Class<? extends Channel> channelType() {
     return channelType;
   }
 
-  /** Kind of server socket that fits the event loops. */
+  /** Returns the server socket channel type that matches the event loops. */
   public Class<? extends ServerChannel> serverChannelType() {
     return serverChannelType;
   }
 
   /**
-   * The event loop that the caller runs on; any of them if it runs on none. What a connection calls
-   * back comes from the loop that serves it, so work for the connection is best left to that one.
+   * Returns the caller's event loop, or the whole group if the caller is not on one. A connection's
+   * callbacks run on its own loop, which is the best place for further work on that connection.
    */
   public Executor current() {
     for (EventExecutor each : group) {
@@ -100,18 +100,18 @@ public final class EventLoops {
     return group;
   }
 
-  /** Runs a short task on an event loop after a while. */
+  /** Runs a short task on an event loop after a delay. */
   public ScheduledFuture<?> schedule(Runnable task, long delayNanos) {
     return group.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Made on first use, after the choice of native code, which Netty reads only once. */
+  /** Lazy holder. It first sets Netty's native library properties, which Netty reads only once. */
   private static final class Shared {
     static final EventLoops INSTANCE;
 
     static {
       if (!nativeAccessIsSilent()) {
-        // Netty would load libraries of its own, and the JVM would print warnings about that.
+        // Keep Netty from loading its native libraries, which would trigger JVM warnings.
         setIfAbsent(SHADED + "transport.noNative");
         setIfAbsent(SHADED + "handler.ssl.noOpenSsl");
       }
@@ -129,13 +129,13 @@ public final class EventLoops {
     }
   }
 
-  /** Whether native libraries may be loaded without a warning of the JVM on the screen. */
+  /** Returns true if native libraries can be loaded without a JVM warning. */
   private static boolean nativeAccessIsSilent() {
     if (Runtime.version().feature() < 24) {
       return true;
     }
     try {
-      // Exists since 22; this release is compiled for 21.
+      // Use reflection: the method was added in Java 22, and this code targets Java 21.
       Object enabled =
           Module.class.getMethod("isNativeAccessEnabled").invoke(Epoll.class.getModule());
       return Boolean.TRUE.equals(enabled);

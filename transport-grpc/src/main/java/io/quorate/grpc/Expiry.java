@@ -14,16 +14,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a certificate ends, in the words that operators read.
+ * The expiry time of a certificate, and the warnings about it.
  *
- * @param whose the certificate, as in "the certificate of 10.0.0.1:7101"
+ * @param whose a description such as "the certificate of 10.0.0.1:7101"
  */
 record Expiry(String whose, Instant end) {
-  /** How long before the end people are told, once at each. */
+  /** The remaining lifetimes at which a warning is logged, once each. */
   private static final List<Duration> WARNINGS =
       List.of(Duration.ofDays(30), Duration.ofDays(7), Duration.ofDays(1), Duration.ZERO);
 
-  /** Of the certificate in a chain that ends first. */
+  /** Returns the earliest expiry in a certificate chain. */
   static Expiry of(String whose, X509Certificate... chain) {
     Instant end = Instant.MAX;
     for (X509Certificate each : chain) {
@@ -34,9 +34,9 @@ record Expiry(String whose, Instant end) {
   }
 
   /**
-   * Finds out whether a connection failed because the other side's certificate has expired.
+   * Returns the expiry of the remote certificate if that caused the connection failure.
    *
-   * @param from the other side
+   * @param from the remote address
    */
   static Optional<Expiry> in(@Nullable Throwable failure, Endpoint from) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
@@ -66,7 +66,7 @@ record Expiry(String whose, Instant end) {
     return !now.isBefore(end);
   }
 
-  /** How many of the warnings are due. */
+  /** Returns the number of warning thresholds that have been reached. */
   int warningsDue(Instant now) {
     int due = 0;
     for (Duration before : WARNINGS) {
@@ -75,12 +75,15 @@ record Expiry(String whose, Instant end) {
     return due;
   }
 
-  /** What to tell people; empty while there is time enough. */
+  /** Returns a warning if the certificate has expired or expires soon. */
   Optional<String> notice(Instant now) {
     return warningsDue(now) == 0 ? Optional.empty() : Optional.of(sentence(now));
   }
 
-  /** As in "the certificate tls/node.pem expires in 12 days, at 2026-12-29T08:00:00Z". */
+  /**
+   * Formats a message such as "the certificate tls/node.pem expires in 12 days, at
+   * 2026-12-29T08:00:00Z".
+   */
   String sentence(Instant now) {
     Instant date = end.truncatedTo(ChronoUnit.SECONDS);
     return isOver(now)

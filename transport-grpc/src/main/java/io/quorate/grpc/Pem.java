@@ -14,7 +14,8 @@ import java.security.cert.X509Certificate;
 import java.util.regex.Pattern;
 
 /**
- * Reads PEM files as the connections will: by Netty's reader, which is there for subclasses only.
+ * Parses PEM files with the same Netty parser that connections use. That parser is accessible only
+ * to subclasses of {@code SslContext}.
  */
 abstract class Pem extends SslContext {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN [A-Z0-9 ]*CERTIFICATE-----");
@@ -22,9 +23,9 @@ abstract class Pem extends SslContext {
   private Pem() {}
 
   /**
-   * All certificates of a file, at least one.
+   * Parses all certificates in a file.
    *
-   * @throws IllegalArgumentException there is none, or the last one is cut off
+   * @throws IllegalArgumentException if there are none, or the last one is truncated
    */
   static X509Certificate[] certificates(byte[] pem) {
     X509Certificate[] found;
@@ -41,9 +42,9 @@ abstract class Pem extends SslContext {
   }
 
   /**
-   * The private key of a file.
+   * Parses the private key in a file.
    *
-   * @throws IllegalArgumentException there is none
+   * @throws IllegalArgumentException if there is no readable key
    */
   static PrivateKey key(byte[] pem) {
     try {
@@ -53,7 +54,7 @@ abstract class Pem extends SslContext {
     }
   }
 
-  /** Whether the two halves of a key belong together. */
+  /** Returns true if the private key matches the public key. */
   static boolean belong(PrivateKey key, PublicKey shown) {
     String algorithm =
         switch (key.getAlgorithm()) {
@@ -62,7 +63,7 @@ abstract class Pem extends SslContext {
           default -> "";
         };
     if (algorithm.isEmpty()) {
-      return true; // rare ones are left to the first handshake
+      return true; // other algorithms are checked by the first handshake
     }
     try {
       Signature signature = Signature.getInstance(algorithm);
@@ -71,7 +72,7 @@ abstract class Pem extends SslContext {
       signature.initVerify(shown);
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {
-      return false; // another algorithm, or another length
+      return false; // different algorithm or key length
     }
   }
 }

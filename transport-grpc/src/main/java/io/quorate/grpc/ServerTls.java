@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server's TLS, which follows its files: each connection gets what is in use when it begins, and
- * keeps that. All of it is replaced at once, with the sessions that clients could resume: they were
- * begun under authorities that may count no longer.
+ * A server TLS context that reloads its files. Each connection keeps the context that was current
+ * when it opened. A reload replaces the whole context, including resumable sessions, because those
+ * were authenticated by CAs that may no longer be trusted.
  */
 public final class ServerTls extends SslContext {
   private static final Logger log = LoggerFactory.getLogger(ServerTls.class);
@@ -31,9 +31,10 @@ public final class ServerTls extends SslContext {
   private Material built;
 
   /**
-   * Reads the files.
+   * Loads the TLS files.
    *
-   * @throws IllegalArgumentException they are of no use; names the setting and the file
+   * @throws IllegalArgumentException if the files are invalid; the message names the setting and
+   *     the file
    */
   public ServerTls(TlsFiles files) {
     identity = TlsIdentity.of(files);
@@ -55,7 +56,7 @@ public final class ServerTls extends SslContext {
         .build();
   }
 
-  /** Looks for renewed files, and uses them from now on. Blocks shortly. */
+  /** Reloads the files if they have changed. May block briefly. */
   public synchronized void renew() {
     identity.refresh();
     Material newest = identity.material();
@@ -69,12 +70,12 @@ public final class ServerTls extends SslContext {
     }
   }
 
-  /** Says when the certificate ends; empty while there is time enough. */
+  /** Returns a warning if the certificate has expired or expires soon. */
   public Optional<String> notice() {
     return identity.notice();
   }
 
-  /** Whether the certificate in use has expired. */
+  /** Returns true if the current certificate has expired. */
   public boolean hasExpired() {
     return identity.hasExpired();
   }
@@ -90,7 +91,7 @@ public final class ServerTls extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Netty still asks every context for it
+  @SuppressWarnings("deprecation") // Netty still calls this on every context
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return present.applicationProtocolNegotiator();
   }

@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections that the groups behind one port of this process have with other processes: one for
- * each address, whatever the number of groups. Whoever uses one shuts it when it is done; it ends
- * with the last of them. A broken one is lent to nobody any more.
+ * A pool of outbound connections for the groups that share a port, with one connection per remote
+ * address. Connections are reference-counted: each user shuts down its own handle, and the last one
+ * closes the connection. A connection found broken on release is not handed out again.
  */
 public final class SharedChannels {
 
-  /** A connection and how many use it. */
+  /** A connection and its reference count. */
   private static final class Shared {
     private final ManagedChannel channel;
     private int users;
@@ -38,24 +38,24 @@ public final class SharedChannels {
   private final Map<Endpoint, Shared> open = new HashMap<>(); // guarded by this
 
   /**
-   * None yet.
+   * Creates an empty pool.
    *
-   * @param tls null for plain text
-   * @param messageBytesMax largest message accepted
+   * @param tls the TLS files, or null for plaintext
+   * @param messageBytesMax the maximum inbound message size
    */
   public SharedChannels(@Nullable TlsFiles tls, int messageBytesMax) {
     this.tls = tls;
     this.messageBytesMax = messageBytesMax;
   }
 
-  /** As {@link Channels#open}; what it opens may be in use by others already. */
+  /** Like {@link Channels#open}, but reuses an existing connection if there is one. */
   public void open(
       Endpoint endpoint, int attempt, Consumer<ManagedChannel> opened, Consumer<Status> failed) {
     ManagedChannel known = join(endpoint, null);
     if (known != null) {
       try {
         opened.accept(known);
-      } catch (Throwable e) { // who waits for the connection must not wait for ever
+      } catch (Throwable e) { // report every failure, or the caller would wait forever
         known.shutdownNow();
         failed.accept(Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
       }
@@ -76,7 +76,10 @@ public final class SharedChannels {
         failed);
   }
 
-  /** Lends the connection to an address; the given one unless somebody else was quicker. */
+  /**
+   * Returns a handle to the pooled connection. If there is none, pools {@code made}, or returns
+   * null if that is null.
+   */
   private synchronized @Nullable ManagedChannel join(
       Endpoint endpoint, @Nullable ManagedChannel made) {
     Shared shared = open.get(endpoint);
@@ -104,7 +107,7 @@ public final class SharedChannels {
     }
   }
 
-  /** What one user sees of a connection: shut for this one only. */
+  /** One user's handle to a shared connection. Shutting it down does not affect other users. */
   private final class Lent extends ManagedChannel {
     private final Endpoint endpoint;
     private final Shared shared;

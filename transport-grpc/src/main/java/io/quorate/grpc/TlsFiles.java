@@ -12,38 +12,42 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * TLS for every connection of a node, from PEM files. They may be renewed in place: connections
- * made after that use what is new, on both sides (see {@link TlsIdentity}).
+ * The PEM files that configure TLS for all connections of a node. They may be renewed in place, and
+ * later inbound and outbound connections use the new contents (see {@link TlsIdentity}).
  *
- * <p>Replicas always show their certificate to each other, and both sides check it against {@code
- * trusted}. Clients check the replica's; they must show one of their own if {@code
- * clientCertificates} says so.
+ * <p>Replicas always authenticate each other against {@code trusted}. Clients verify the replica's
+ * certificate, and must present their own if {@code clientCertificates} is true.
  *
- * @param certificate chain of this node, its own certificate first; its names must include the host
- *     under which the others reach it. An empty path for a client that shows none
- * @param key private key of that certificate, PKCS 8, not encrypted; an empty path without one
- * @param trusted certificates of the authorities that sign the group's certificates
- * @param clientCertificates whether clients without a certificate are turned away
+ * @param certificate this node's certificate chain, leaf first, or an empty path for a client
+ *     without one. It must name the host at which other nodes reach this one.
+ * @param key the certificate's unencrypted PKCS #8 private key, or an empty path if there is no
+ *     certificate
+ * @param trusted the certificates of the CAs that sign the group's certificates
+ * @param clientCertificates whether clients without a certificate are rejected
  */
 public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientCertificates) {
 
-  /** Whether there is a certificate to show: replicas must have one, clients may. */
+  /**
+   * Returns true if a certificate is configured. It is required for replicas and optional for
+   * clients.
+   */
   public boolean hasCertificate() {
     return !certificate.toString().isEmpty();
   }
 
   /**
-   * Sees that the files are of use; says in the log when a certificate has expired, or will soon.
+   * Validates the files, and logs a warning if a certificate has expired or expires soon.
    *
-   * @throws IllegalArgumentException one is of no use; names the setting and the file
+   * @throws IllegalArgumentException if a file is invalid; the message names the setting and the
+   *     file
    */
   public void verify() {
     TlsIdentity unused = TlsIdentity.of(this);
   }
 
   /**
-   * What a connection to a server needs. Reads the files, if they answer soon: what was renewed in
-   * them is used.
+   * Returns the credentials for an outbound connection. Reloads the files first, but uses the
+   * previous contents if that takes too long.
    */
   public ChannelCredentials channel() {
     TlsIdentity identity = TlsIdentity.of(this);
@@ -52,9 +56,9 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
   }
 
   /**
-   * Keeps in mind when the certificate of the other side ends, to tell people in time.
+   * Records the expiry time of the remote certificate, so that operators are warned in advance.
    *
-   * @param connection what gRPC knows of it
+   * @param connection the connection's gRPC attributes
    */
   public void met(Endpoint endpoint, Attributes connection) {
     SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
@@ -63,14 +67,11 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
         TlsIdentity.of(this).met(endpoint, shown);
       }
     } catch (SSLPeerUnverifiedException e) {
-      return; // it showed none
+      return; // no certificate was presented
     }
   }
 
-  /**
-   * What people should know of certificates: one's own, and those that other sides have shown.
-   * Empty while there is time enough.
-   */
+  /** Returns warnings for the local and remote certificates that have expired or expire soon. */
   public List<String> notices() {
     return TlsIdentity.of(this).notices();
   }

@@ -25,22 +25,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates in use: what the {@link TlsFiles} held when they were last whole. Tools renew
- * files in place, one after the other, or let a link point elsewhere, so a reader may meet half a
- * file, or a key that does not belong to the certificate. Then the earlier ones stay in use, and
- * the log says so once.
+ * The last valid contents of a set of {@link TlsFiles}. Renewal tools rewrite the files one at a
+ * time or swap a symbolic link, so a reader may see a partial file or a key that does not match the
+ * certificate. In that case the previous contents stay in use, and one warning is logged.
  *
- * <p>(gRPC's {@code AdvancedTlsX509KeyManager} waits until both the key and the certificate are
- * newer, though a key may be kept, and takes a key that does not belong to the certificate.)
+ * <p>gRPC's {@code AdvancedTlsX509KeyManager} is not suitable. It reloads only if both the key and
+ * the certificate have changed, although a renewal may keep the key, and it accepts a mismatched
+ * key.
  *
- * <p>There is one for each set of files and process, kept until that ends, so that a thousand
- * replicas read and complain as one.
+ * <p>There is one instance per set of files for the life of the process, so that many replicas do
+ * not duplicate reads and warnings.
  */
 final class TlsIdentity {
   private static final Logger log = LoggerFactory.getLogger(TlsIdentity.class);
   private static final Map<TlsFiles, TlsIdentity> ALL = new ConcurrentHashMap<>();
 
-  /** A disk that hangs must not keep replicas from connecting with what they have. */
+  /**
+   * Timeout for a reload. A hung disk must not prevent connecting with the current certificates.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final TlsFiles files;
@@ -50,7 +52,10 @@ final class TlsIdentity {
   private volatile Material material;
   private @Nullable String complaint; // guarded by reading
 
-  /** What the three files hold; no certificate and no key for a client that shows none. */
+  /**
+   * The contents of the three files. Certificate and key are empty for a client without a
+   * certificate.
+   */
   record Material(byte[] certificate, byte[] key, byte[] trusted, Expiry expiry) {
     ChannelCredentials channel() {
       try {
@@ -79,9 +84,10 @@ final class TlsIdentity {
   }
 
   /**
-   * That of these files; reads them if nobody has before.
+   * Returns the instance for the given files, loading them on first use.
    *
-   * @throws IllegalArgumentException they are of no use; names the setting and the file
+   * @throws IllegalArgumentException if the files are invalid; the message names the setting and
+   *     the file
    */
   static TlsIdentity of(TlsFiles files) {
     return ALL.computeIfAbsent(files, TlsIdentity::new);
@@ -91,7 +97,7 @@ final class TlsIdentity {
     return material;
   }
 
-  /** Looks for renewed files, and at the calendar. Blocks shortly. */
+  /** Reloads the files and logs any expiry warning that is due. May block briefly. */
   void refresh() {
     Thread reader = Thread.ofVirtual().name("quorate-tls-files").start(this::look);
     try {
@@ -104,7 +110,7 @@ final class TlsIdentity {
 
   private void look() {
     if (!reading.tryLock()) {
-      return; // somebody else is at it
+      return; // another thread is already reloading
     }
     try {
       Material found = read();
@@ -125,27 +131,27 @@ final class TlsIdentity {
   }
 
   /**
-   * Which certificate has expired, if a connection may have failed because of that; null if none.
+   * Describes an expired certificate that may have caused a connection failure, or returns null.
    *
-   * @param failure of the connection
+   * @param failure the cause of the connection failure
    */
   static @Nullable String expired(TlsFiles files, @Nullable Throwable failure, Endpoint endpoint) {
     Optional<Expiry> theirs = Expiry.in(failure, endpoint);
     if (theirs.isPresent()) {
       return theirs.get().sentence(now());
     }
-    TlsIdentity own = ALL.get(files); // not there if the files were never of use
+    TlsIdentity own = ALL.get(files); // absent if the files were never valid
     return own != null && own.hasExpired() ? own.material().expiry().sentence(now()) : null;
   }
 
-  /** Another side has shown its certificate. */
+  /** Records the expiry time of a remote certificate. */
   void met(Endpoint endpoint, X509Certificate certificate) {
     Expiry expiry = Expiry.of("the certificate of " + endpoint, certificate);
     others.put(endpoint, expiry);
     warn(expiry);
   }
 
-  /** What people should know of one's own certificate; empty while there is time enough. */
+  /** Returns a warning if the local certificate has expired or expires soon. */
   Optional<String> notice() {
     return material.expiry().notice(now());
   }
@@ -154,7 +160,7 @@ final class TlsIdentity {
     return material.expiry().isOver(now());
   }
 
-  /** The same, and of those that other sides have shown. */
+  /** Returns the expiry warnings for the local certificate and all recorded remote ones. */
   List<String> notices() {
     List<String> notices = new ArrayList<>();
     notice().ifPresent(notices::add);
@@ -162,7 +168,7 @@ final class TlsIdentity {
     return notices;
   }
 
-  /** Tells the log, once for each warning that is due. */
+  /** Logs a warning when a new threshold is reached. */
   private void warn(Expiry expiry) {
     int due = expiry.warningsDue(now());
     Integer before = warned.put(expiry.whose(), due);
@@ -171,7 +177,7 @@ final class TlsIdentity {
     }
   }
 
-  /** Certificates end by the calendar. */
+  /** Returns the wall-clock time, on which certificate validity is based. */
   private static Instant now() {
     return Instant.now();
   }

@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secret by which a client is known, in a file that may be renewed in place: each connection
- * sends what is there when it begins.
+ * A client's bearer token. The file is read for each new connection, so the token can be rotated in
+ * place.
  *
- * @param file has nothing but the token in it
- * @param plainText whether it may be sent without TLS to other machines
+ * @param file a file that contains only the token
+ * @param plainText whether the token may be sent to other machines without TLS
  */
 public record Token(Path file, boolean plainText) {
   private static final Metadata.Key<String> HEADER =
@@ -26,7 +26,7 @@ public record Token(Path file, boolean plainText) {
   private static final String SCHEME = "Bearer ";
   private static final int LENGTH_MAX = 4_096;
 
-  /** A token cannot be sent; the message names the setting and the mend. */
+  /** Thrown if a token cannot be sent. The message gives the setting and the fix. */
   static final class Unusable extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -36,18 +36,19 @@ public record Token(Path file, boolean plainText) {
   }
 
   /**
-   * Sees that the file is of use.
+   * Validates the token file.
    *
-   * @throws IllegalArgumentException it is not; names the setting and the file
+   * @throws IllegalArgumentException if it is invalid; the message names the setting and the file
    */
   public void verify() {
     String unused = read();
   }
 
   /**
-   * What a connection to this address sends. Reads the file.
+   * Reads the token and returns the headers for a connection to the given address.
    *
-   * @throws IllegalArgumentException the file is of no use, or the token would be seen on the way
+   * @throws IllegalArgumentException if the file is invalid, or the token would be exposed on the
+   *     network
    */
   Metadata headers(Endpoint to, boolean tls) {
     if (!tls && !plainText && !to.isLoopback()) {
@@ -58,7 +59,7 @@ public record Token(Path file, boolean plainText) {
     return headers;
   }
 
-  /** What is wrong with a setting by which tokens travel where others can read them. */
+  /** Returns the error text for a setting that would send tokens in plaintext. */
   public static String exposed(Endpoint to) {
     return "would send tokens to "
         + to
@@ -86,7 +87,7 @@ public record Token(Path file, boolean plainText) {
     return token;
   }
 
-  /** What a client has sent; null if that was no token. */
+  /** Returns the bearer token in the headers, or null if there is none. */
   public static @Nullable String in(Metadata headers) {
     String sent = headers.get(HEADER);
     return sent != null && sent.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
@@ -94,7 +95,10 @@ public record Token(Path file, boolean plainText) {
         : null;
   }
 
-  /** The SHA-256 of a token, and that of a file which has it in a line. */
+  /**
+   * Returns the token's SHA-256 hashes without and with a trailing newline. The second matches the
+   * hash of a one-line token file.
+   */
   public static List<String> hashes(String token) {
     return List.of(hash(token), hash(token + "\n"));
   }

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may do what at one replica, as its settings have it by now. If they become of no use, those
- * of before stay, and the log says so once. Safe for several threads.
+ * Holds a replica's current access rules. If reloaded settings are invalid, the previous rules stay
+ * in effect and one warning is logged. This class is thread-safe.
  */
 public final class Access {
   private static final Logger log = LoggerFactory.getLogger(Access.class);
@@ -21,9 +21,9 @@ public final class Access {
   private volatile String complaint = "";
 
   /**
-   * Reads the settings.
+   * Loads the initial rules.
    *
-   * @param source reads them anew each time; throws if they are of no use
+   * @param source reads the settings on each call, and throws if they are invalid
    */
   public Access(Supplier<AccessRules> source) {
     this(source, true);
@@ -35,27 +35,27 @@ public final class Access {
     this.rules = source.get();
   }
 
-  /** Whoever reaches the port may do everything. */
+  /** Returns an instance that allows every operation to every caller. */
   public static Access open() {
     return new Access(() -> AccessRules.OPEN, false);
   }
 
-  /** Whether it is of use to {@link #look}. */
+  /** Returns true if {@link #look} can change the rules. */
   public boolean canChange() {
     return canChange;
   }
 
-  /** What holds now. */
+  /** Returns the current rules. */
   public AccessRules rules() {
     return rules;
   }
 
-  /** Another one whenever the rules have changed: cheap to compare. */
+  /** Returns a counter that is incremented whenever the rules change. */
   int version() {
     return version.get();
   }
 
-  /** Looks for changed settings. May read a file. */
+  /** Reloads the rules. May read a file. */
   public void look() {
     try {
       AccessRules newest = source.get();

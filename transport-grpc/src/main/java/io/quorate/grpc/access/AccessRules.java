@@ -5,20 +5,20 @@ package io.quorate.grpc.access;
 import java.util.Map;
 
 /**
- * What a group's settings grant. Immutable.
+ * The immutable access rules of a group.
  *
- * @param tokens names of the tokens, by the SHA-256 of each in lower-case hexadecimal digits
- * @param rights by the name of a token, or by one that a certificate has
- * @param anybody what those may do who have no name
- * @param namedPeers whether a replica's certificate must name it, or the host of its address
+ * @param tokens token names, keyed by the token's SHA-256 in lowercase hex
+ * @param rights the granted rights, keyed by token name or certificate name
+ * @param anybody the right granted to all callers, including anonymous ones
+ * @param namedPeers whether a replica's certificate must contain its name or its host
  */
 public record AccessRules(
     Map<String, String> tokens, Map<String, Right> rights, Right anybody, boolean namedPeers) {
 
-  /** Whoever reaches the port may do everything. */
+  /** Rules that allow every operation to every caller. */
   public static final AccessRules OPEN = new AccessRules(Map.of(), Map.of(), Right.OPERATE, false);
 
-  /** Copies what it is given. */
+  /** Makes immutable copies of the maps. */
   public AccessRules {
     tokens = Map.copyOf(tokens);
     rights = Map.copyOf(rights);

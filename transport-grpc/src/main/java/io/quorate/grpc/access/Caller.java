@@ -18,9 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who called, and what that one may do by now. What is known of a caller is found out at the first
- * question; from then on a question is a comparison, until the rules change. For one thread at a
- * time.
+ * The identity and current rights of a caller. The rights are computed on the first check and
+ * cached until the rules change or a check fails. Not thread-safe.
  */
 public final class Caller {
   private final Access access;
@@ -34,9 +33,10 @@ public final class Caller {
   private Right right = Right.NONE;
 
   /**
-   * Notes who calls.
+   * Captures the credentials of a call.
    *
-   * @param members replicas may do everything, and turn to each other as clients do
+   * @param members the group's members, which have all rights because they also call each other as
+   *     clients
    */
   public Caller(
       Access access,
@@ -51,7 +51,7 @@ public final class Caller {
     this.token = Token.in(headers);
   }
 
-  /** Whether the caller has this right. */
+  /** Returns true if the caller has the given right. */
   public boolean may(Right wanted) {
     int version = access.version();
     if (version != judged) {
@@ -82,7 +82,7 @@ public final class Caller {
     return known;
   }
 
-  /** That of the token first. */
+  /** Returns the caller's names: the token's first, then those in the certificate. */
   private List<String> names(AccessRules rules) {
     if (token != null && hashes.isEmpty()) {
       hashes = Token.hashes(token);
@@ -98,7 +98,9 @@ public final class Caller {
     return names;
   }
 
-  /** Says who may not do what, and which setting would allow it. */
+  /**
+   * Returns a refusal that names the caller, the denied operation and the setting that grants it.
+   */
   public Refusal refusal(Right wanted) {
     List<String> names = names(access.rules());
     String may = " may not " + wanted.verb() + " group " + group + ": ";
@@ -116,7 +118,7 @@ public final class Caller {
               + setting
               + " names, by --token-file or quorate.grpc.token-file";
     }
-    // Earlier releases know this code: they do not try again, and tell the text.
+    // Clients of earlier releases know this code: they report the text and do not retry.
     return Refusal.of(RefusalCode.UNSUPPORTED, text);
   }
 }

@@ -24,21 +24,20 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names in the certificate that the other side has shown, which an authority of the group has
- * signed: the common name of its subject first, then the DNS names, URIs and IP addresses among its
- * alternative names.
+ * The names in a remote certificate signed by one of the group's CAs: the subject's common name,
+ * followed by the DNS, URI and IP subject alternative names.
  */
 public record CertificateNames(Set<String> all) {
   private static final int DNS = 2;
   private static final int URI = 6;
   private static final int IP = 7;
 
-  /** Keeps them from being changed. */
+  /** Makes an immutable copy of the names. */
   public CertificateNames {
     all = Collections.unmodifiableSet(new LinkedHashSet<>(all));
   }
 
-  /** None if there was no certificate, or no TLS. */
+  /** Returns the names in a session's peer certificate, or none without TLS or a certificate. */
   public static CertificateNames of(@Nullable SSLSession session) {
     Set<String> names = new LinkedHashSet<>();
     try {
@@ -47,7 +46,7 @@ public record CertificateNames(Set<String> all) {
         addAlternatives(shown.getSubjectAlternativeNames(), names);
       }
     } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
-      return new CertificateNames(names); // it showed none, or what is left cannot be read
+      return new CertificateNames(names); // no certificate, or the rest cannot be parsed
     }
     return new CertificateNames(names);
   }
@@ -85,14 +84,14 @@ public record CertificateNames(Set<String> all) {
         : all.contains(replica.value()) || haveHost(listens.host());
   }
 
-  /** Whether it is the certificate of some member. */
+  /** Returns true if the certificate names any member or a member's host. */
   boolean areOfAny(SortedMap<NodeId, Endpoint> members) {
     return members.entrySet().stream()
         .anyMatch(
             member -> all.contains(member.getKey().value()) || haveHost(member.getValue().host()));
   }
 
-  /** As clients check it when they connect there. */
+  /** Returns true if a name matches the host, as in a client's host name verification. */
   private boolean haveHost(String host) {
     String wanted = host.indexOf(':') >= 0 ? inFull(host) : lowerCase(IDN.toASCII(host));
     int dot = wanted.indexOf('.');
@@ -102,10 +101,10 @@ public record CertificateNames(Set<String> all) {
         .anyMatch(name -> name.equals(wanted) || name.equals(wildcard));
   }
 
-  /** An address of version 6 without abbreviations, as certificates have it. */
+  /** Expands an IPv6 address to the unabbreviated form in which certificates report it. */
   private static String inFull(String address) {
     try {
-      return InetAddress.getByName(address).getHostAddress(); // asks nobody: it is no name
+      return InetAddress.getByName(address).getHostAddress(); // a literal needs no DNS lookup
     } catch (UnknownHostException e) {
       return address;
     }

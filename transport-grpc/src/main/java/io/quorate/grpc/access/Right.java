@@ -4,15 +4,15 @@ package io.quorate.grpc.access;
 
 import java.util.Locale;
 
-/** What somebody may do; each includes those before it. */
+/** An access level. Each level includes the preceding ones. */
 public enum Right {
-  /** Nothing but to learn where the members are, and whether a replica serves. */
+  /** Allows only member discovery and health checks. */
   NONE("connect to"),
-  /** Queries, events, status, members, effects. */
+  /** Allows queries, watching events, and reading the status, members and effects. */
   READ("read from"),
-  /** Commands and sessions. */
+  /** Allows commands and sessions. */
   WRITE("write to"),
-  /** Leadership, members, snapshots, backups, what becomes of effects. */
+  /** Allows leadership transfers, membership changes, snapshots, backups and managing effects. */
   OPERATE("operate");
 
   private final String verb;
@@ -21,17 +21,17 @@ public enum Right {
     this.verb = verb;
   }
 
-  /** As in "ann may not write to group orders". */
+  /** Returns the verb for messages such as "ann may not write to group orders". */
   String verb() {
     return verb;
   }
 
-  /** The key below {@code quorate.access} that grants it. */
+  /** Returns the key in {@code quorate.access} that grants this right. */
   public String key() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The one that includes the other. */
+  /** Returns the higher of the two rights. */
   Right or(Right other) {
     return compareTo(other) < 0 ? other : this;
   }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Who may do what at a replica: names from certificates and tokens, and what the group's
- * settings grant them.
+ * Internal: Authenticates callers by certificate or token, and authorizes them according to the
+ * group's settings.
  *
  * <p>Starting point: {@link io.quorate.grpc.access.Access}.
  */

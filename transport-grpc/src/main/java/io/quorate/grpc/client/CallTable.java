@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The unanswered calls of one connection. A call's number here is its tag on the wire, so that
- * callers may choose their tags as they like; numbers are used again once they are free.
+ * The pending calls of one connection. A call's index in this table is its tag on the wire, so
+ * callers can choose their own tags freely. Indexes are reused.
  *
- * <p>Invariant: every call leaves the table exactly once, and who takes it out answers it.
+ * <p>Invariant: every call is removed exactly once, and the thread that removes it completes it.
  */
 final class CallTable {
   private static final Logger log = LoggerFactory.getLogger(CallTable.class);
@@ -34,7 +34,7 @@ final class CallTable {
   private int used;
   private boolean closed;
 
-  // Of the thread that receives.
+  // Used only by the receiving thread.
   private @Nullable ReplySink[] answered = new ReplySink[64];
   private long[] answeredTags = new long[64];
   private final Set<ReplySink> touched = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -44,10 +44,11 @@ final class CallTable {
   }
 
   /**
-   * Enters a call.
+   * Registers a call.
    *
-   * @param changesState whether it matters that it may have been carried out unseen
-   * @return its number; negative if there are too many
+   * @param changesState whether the call may change state, so that a lost response leaves its
+   *     outcome unknown
+   * @return the call's index, or a negative value if the table is full
    */
   int add(ReplySink sink, long tag, boolean changesState) {
     lock.lock();
@@ -80,7 +81,7 @@ final class CallTable {
     free = Arrays.copyOf(free, size);
   }
 
-  /** Takes a call out again; false if somebody else has done so. */
+  /** Removes a call. Returns false if it was already removed. */
   boolean remove(int number) {
     lock.lock();
     try {
@@ -104,9 +105,9 @@ final class CallTable {
   }
 
   /**
-   * Hands the answers of a frame to their callers; by the receiving thread only.
+   * Delivers the responses in a frame to their callers. Only the receiving thread may call this.
    *
-   * @return how many of them answer no call
+   * @return the number of responses that match no call
    */
   int answer(Records records) {
     int count = take(records);
@@ -157,12 +158,18 @@ final class CallTable {
     }
   }
 
-  /** The other calls are out of the table already: they must get their answers. */
+  /**
+   * Logs a callback failure. It must not propagate, because other calls that were already removed
+   * still need their responses.
+   */
   private static void notTaken(Throwable thrown) {
     log.error("an answer was not taken by its caller", thrown);
   }
 
-  /** All calls of a frame in one go: the lock is taken once a frame, and not held by callbacks. */
+  /**
+   * Removes all calls that a frame answers, so that the lock is taken once per frame and is not
+   * held during callbacks.
+   */
   private int take(Records records) {
     int count = 0;
     records.rewind();
@@ -185,7 +192,7 @@ final class CallTable {
     return count;
   }
 
-  /** Refuses one call, if it is still there. */
+  /** Fails a call if it is still pending. */
   void refuse(long number, Refusal refusal) {
     ReplySink sink;
     long tag;
@@ -203,10 +210,10 @@ final class CallTable {
   }
 
   /**
-   * Refuses all calls that are left.
+   * Fails all pending calls.
    *
-   * @param changed to those that may have changed the state
-   * @param asked to the others
+   * @param changed the refusal for calls that may have changed state
+   * @param asked the refusal for read-only calls
    */
   void refuseAll(Refusal changed, Refusal asked) {
     @Nullable ReplySink[] lastSinks;

@@ -9,35 +9,35 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client needs to talk to the replicas of a group.
+ * The configuration of a client's connections to a group.
  *
- * @param group replicas of another one are refused; null takes whatever group is served
- * @param tls null for plain text
- * @param token by which it is known; null: by its certificate, or not at all
+ * @param group the expected group, or null to accept any
+ * @param tls the TLS files, or null for plaintext
+ * @param token the client's token, or null to use its certificate or stay anonymous
  */
 public record ClientConfig(
     @Nullable GroupId group, @Nullable TlsFiles tls, @Nullable Token token, Limits limits) {
 
-  /** Without a token. */
+  /** Creates a configuration without a token. */
   public ClientConfig(@Nullable GroupId group, @Nullable TlsFiles tls, Limits limits) {
     this(group, tls, null, limits);
   }
 
-  /** Plain text, usual limits. */
+  /** Returns a plaintext configuration with the default limits. */
   public static ClientConfig of(GroupId group) {
     return new ClientConfig(group, null, Limits.DEFAULT);
   }
 
   /**
-   * Bounds of one connection.
+   * The limits of one connection.
    *
-   * @param callsMax calls that may be unanswered
-   * @param queueBytesMax what may wait to be sent
-   * @param frameBytes size from which calls are sent without a flush
-   * @param messageBytesMax largest frame accepted, and so the largest result
-   * @param backoffMin wait after the first failure to connect, doubled from then on
-   * @param backoffMax longest wait between two attempts to connect
-   * @param handshakeTimeout how long a connection may take until it is of use
+   * @param callsMax the maximum number of pending calls
+   * @param queueBytesMax the maximum size of the send queue
+   * @param frameBytes the frame size at which calls are sent without a flush
+   * @param messageBytesMax the maximum inbound frame size, which also limits results
+   * @param backoffMin the initial reconnect delay, doubled after each failure
+   * @param backoffMax the maximum reconnect delay
+   * @param handshakeTimeout the time allowed to connect and complete the handshake
    */
   public record Limits(
       int callsMax,
@@ -50,7 +50,7 @@ public record ClientConfig(
 
     private static final int RECORD_ROOM_BYTES = 1 << 10;
 
-    /** Fit for a client with many commands in flight. */
+    /** Defaults suitable for a client with many commands in flight. */
     public static final Limits DEFAULT =
         new Limits(
             1 << 17,
@@ -61,12 +61,15 @@ public record ClientConfig(
             Duration.ofSeconds(1),
             Duration.ofSeconds(3));
 
-    /** What can be sent at all: more would break the connection, with all other calls on it. */
+    /**
+     * Returns the maximum payload of a call. A larger one would break the connection and fail all
+     * other calls on it.
+     */
     int callBytesMax() {
       return Math.max(0, messageBytesMax - frameBytes - RECORD_ROOM_BYTES);
     }
 
-    /** Refuses bounds that allow nothing. */
+    /** Validates the limits. */
     public Limits {
       if (callsMax < 1 || queueBytesMax < 1 || frameBytes < 1 || messageBytesMax < 1) {
         throw new IllegalArgumentException("the limits of a client must be positive");

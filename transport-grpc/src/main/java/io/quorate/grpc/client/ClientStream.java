@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a client, from its first attempt to its end; never used again. Calls gather
- * from the beginning and leave once the handshake succeeded.
+ * A single client connection, which is not reused after it closes. Calls are queued from the start
+ * and sent once the handshake succeeds.
  */
 final class ClientStream extends ClientCall.Listener<CallFrame> {
   private static final Logger log = LoggerFactory.getLogger(ClientStream.class);
@@ -50,7 +50,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   /** The tag of a record that expects no answer. */
   private static final long NO_CALL = -1;
 
-  /** Told once when the stream is over. */
+  /** Notified once when the stream ends. */
   interface Owner {
     void onEnd(ClientStream stream, @Nullable ConnectionProblem problem, long lastedNanos);
   }
@@ -71,7 +71,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private @Nullable ConnectionProblem mismatch;
   private long welcomedNanos;
 
-  /** Keeps a command directly behind the record that names its group. */
+  /** Ensures that a command directly follows the record that names its group. */
   private final Object order = new Object();
 
   private long announced; // guarded by order
@@ -90,7 +90,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   void start() {
-    limitTime(); // of finding the host and reading the certificates
+    limitTime(); // covers resolving the host and reading the certificates
     Channels.open(
         endpoint,
         attempt,
@@ -101,7 +101,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
         status -> onClose(status, new Metadata()));
   }
 
-  /** Gives what comes next as long as a handshake may take. */
+  /** Restarts the handshake timeout for the next phase. */
   private void limitTime() {
     cancelTimeout();
     timeout =
@@ -111,7 +111,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
                 patience.toNanos());
   }
 
-  /** Ends the stream, also if it did not come to a call: a name service may take its time. */
+  /** Ends the stream, even if the gRPC call has not started yet, as during a slow DNS lookup. */
   private void giveUp(String why) {
     end(why);
     if (!wire.isOpen()) {
@@ -126,7 +126,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     call.start(this, GroupHeader.of(config.group()));
     call.request(2);
     if (!wire.open(channel, call)) {
-      return; // refused so fast that it is over already
+      return; // the call has already been closed
     }
     limitTime();
     GroupId wanted = config.group();
@@ -147,7 +147,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   /**
    * Queues a call.
    *
-   * @param openedIn the group of the session that the call names; null if it names none
+   * @param openedIn the group in which the call's session was opened, or null if it has no session
    */
   void offer(
       @Nullable GroupIdentity openedIn,
@@ -222,7 +222,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     pump.flush();
   }
 
-  /** Ends the stream because the client wants no more of it. */
+  /** Closes the stream at the client's request. */
   void close() {
     closing = true;
     refuseAll("the client was closed", RefusalCode.CLOSED);
@@ -347,7 +347,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             "the connection to " + endpoint + " was lost (" + RefusalTable.describe(status) + ")",
             RefusalCode.NOT_READY);
       }
-    } finally { // nobody else would connect again
+    } finally { // always notify the owner, which schedules the reconnect
       owner.onEnd(this, problem, welcomed ? System.nanoTime() - welcomedNanos : 0);
     }
   }
@@ -366,14 +366,16 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  /** The call, once the host is found. */
+  /** Wraps the gRPC call, which exists only after the host is resolved. */
   private static final class CallWire implements RecordPump.Wire {
     private @Nullable ManagedChannel channel;
     private volatile @Nullable ClientCall<CallFrame, CallFrame> call;
     private @Nullable Status cancelled;
     private boolean ended;
 
-    /** Returns false if the call ended before it could be handed over; the channel is shut then. */
+    /**
+     * Attaches the call. If the stream has already ended, shuts the channel down and returns false.
+     */
     synchronized boolean open(ManagedChannel toUse, ClientCall<CallFrame, CallFrame> toCall) {
       if (ended) {
         toUse.shutdownNow();
@@ -398,7 +400,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       }
     }
 
-    /** Of the connection, once it is there. */
+    /** Returns the connection's attributes, which are empty until it is established. */
     Attributes attributes() {
       ClientCall<CallFrame, CallFrame> present = call;
       return present == null ? Attributes.EMPTY : present.getAttributes();

@@ -5,7 +5,7 @@ package io.quorate.grpc.client;
 import io.quorate.grpc.ConnectionProblem;
 import java.io.IOException;
 
-/** There is no connection to the replica; the problem says why, and what would mend it. */
+/** Signals that a connection to a replica failed. The problem gives the cause and the fix. */
 public final class ConnectionFailed extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -21,7 +21,7 @@ public final class ConnectionFailed extends IOException {
     this(new ConnectionProblem(kind, text));
   }
 
-  /** Why. */
+  /** Returns the reason for the failure. */
   public ConnectionProblem problem() {
     return problem;
   }

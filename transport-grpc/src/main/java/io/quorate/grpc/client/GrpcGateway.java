@@ -25,18 +25,19 @@ import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's door for clients elsewhere: one connection to one endpoint, made anew with growing
- * waits when it is lost.
+ * A gateway to a remote replica. It keeps one connection to one endpoint and reconnects with
+ * exponential backoff.
  *
- * <p>Calls are gathered until {@link #flush}, or until a frame is full, or while the connection
- * cannot take more; they arrive in the order in which one thread made them. Answers come on an
- * event loop of this module, so sinks must not block.
+ * <p>Calls are batched until {@link #flush} is called or a frame is full, and for as long as the
+ * connection is not writable. Calls from one thread arrive in order. Responses are delivered on an
+ * event loop, so sinks must not block.
  *
- * <p>When a connection breaks, every call on it that has no answer is refused: commands that may
- * have been sent with {@link RefusalCode#INDETERMINATE}; what surely was not, and reads, with
- * {@link RefusalCode#NOT_READY}. Without a connection calls are refused at once with {@link
- * RefusalCode#NOT_READY}, whose text says why; {@link #problem()} says it in types. What exceeds
- * {@link ClientConfig.Limits} is refused with {@link RefusalCode#OVERLOADED} and not sent.
+ * <p>If the connection breaks, all pending calls fail: commands that may have been sent with {@link
+ * RefusalCode#INDETERMINATE}, and reads and unsent commands with {@link RefusalCode#NOT_READY}.
+ * Between connection attempts, calls fail immediately with {@link RefusalCode#NOT_READY} and a
+ * message that gives the reason, which is also available from {@link #problem()}. A call that
+ * exceeds {@link ClientConfig.Limits} is not sent. It fails with {@link RefusalCode#OVERLOADED}, or
+ * with {@code TOO_LARGE} if its payload is too large.
  */
 public final class GrpcGateway implements Gateway, AutoCloseable {
   private static final byte[] NOTHING = {};
@@ -51,7 +52,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private volatile boolean closed;
   private int attempts; // guarded by this
 
-  /** Attempts before the first that succeeded; afterwards none counts. */
+  /** The number of failed attempts before the first successful connection. Always 0 afterwards. */
   private int vain; // guarded by this
 
   private boolean proven; // guarded by this
@@ -63,12 +64,12 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
-  /** A gateway that connects at its first call, and stays connected from then on. */
+  /** Returns a gateway that connects on its first call and then stays connected. */
   public static GrpcGateway to(ClientConfig config, Endpoint endpoint) {
     return new GrpcGateway(config, endpoint);
   }
 
-  /** Begins to connect; returns at once, and calls may follow at once. */
+  /** Returns a gateway that starts connecting in the background. It accepts calls immediately. */
   public static GrpcGateway connect(ClientConfig config, Endpoint endpoint) {
     GrpcGateway gateway = new GrpcGateway(config, endpoint);
     gateway.dialFirst();
@@ -76,8 +77,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   /**
-   * What the replica said at the handshake of the present attempt or connection; fails with {@link
-   * ConnectionFailed} if there is none. Completes on an event loop.
+   * Returns the replica's handshake response for the current connection or attempt. The future
+   * completes on an event loop, and fails with {@link ConnectionFailed} if there is no connection.
    */
   public CompletableFuture<Welcome> welcome() {
     ClientStream present = present();
@@ -90,13 +91,14 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   /**
-   * Why the last attempt to connect failed; empty if it succeeded, or goes on for the first time.
+   * Returns the reason why the last connection attempt failed. Empty if it succeeded or the first
+   * attempt is still in progress.
    */
   public Optional<ConnectionProblem> problem() {
     return connected() ? Optional.empty() : Optional.ofNullable(problem);
   }
 
-  /** Whether a handshake succeeded and the connection was not lost since. */
+  /** Returns true if the handshake has completed and the connection is still open. */
   public boolean connected() {
     ClientStream present = stream;
     return present != null
@@ -127,7 +129,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       next = new ClientStream(config, endpoint, attempts++, patience(), this::onEnd);
       stream = next;
       next.start();
-    } catch (Throwable e) { // for want of memory, say: without a retry nobody would ever connect
+    } catch (Throwable e) { // even after an OutOfMemoryError, a retry must be scheduled
       if (next == null) {
         retryAfter(0);
       } else {
@@ -137,8 +139,9 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   /**
-   * The first handshake of a process takes long where the machine is busy, since all its code is
-   * new; later, short patience finds a replica sooner that was away.
+   * Returns the handshake timeout. It grows until the first success, because the first handshake in
+   * a cold JVM is slow on a busy machine. After that, a short timeout finds a returning replica
+   * sooner.
    */
   private Duration patience() {
     return config.limits().handshakeTimeout().multipliedBy(1L << Math.min(vain, DOUBLINGS_MAX));
@@ -291,7 +294,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
   }
 
-  /** Refuses what is unanswered, and ends the connection without waiting. */
+  /** Fails all pending calls and closes the connection without waiting. */
   @Override
   public void close() {
     ClientStream last;

@@ -38,8 +38,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks single questions, each over a connection of its own. Futures complete on an event loop, with
- * {@link ConnectionFailed} if there is no answer within the time given.
+ * Sends status and membership requests, each on its own connection. Futures complete on an event
+ * loop, and fail with {@link ConnectionFailed} if there is no response within the timeout.
  */
 public final class GrpcStatusClient {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
@@ -49,11 +49,11 @@ public final class GrpcStatusClient {
   private final @Nullable Token token;
 
   /**
-   * Prepares to ask.
+   * Creates a client.
    *
-   * @param tls null for plain text
-   * @param group of several behind one port; null: the first
-   * @param token by which it is known; null: by its certificate, or not at all
+   * @param tls the TLS files, or null for plaintext
+   * @param group the target group if several share a port, or null for the first by name
+   * @param token the client's token, or null to use its certificate or stay anonymous
    */
   public GrpcStatusClient(@Nullable TlsFiles tls, @Nullable GroupId group, @Nullable Token token) {
     this.token = token;
@@ -61,7 +61,7 @@ public final class GrpcStatusClient {
     this.group = group;
   }
 
-  /** How a replica is. */
+  /** Fetches a replica's status report. */
   public CompletableFuture<ReplicaReport> report(Endpoint endpoint, Duration timeout) {
     return ask(
         endpoint,
@@ -72,8 +72,8 @@ public final class GrpcStatusClient {
   }
 
   /**
-   * Who it is, and where all replicas of its group listen; answered while it starts, too, when
-   * {@link #report} is not.
+   * Fetches a replica's identity and the addresses of its group's members. Unlike {@link #report},
+   * this also works while the replica is starting.
    */
   public CompletableFuture<Welcome> members(Endpoint endpoint, Duration timeout) {
     return ask(
@@ -96,7 +96,7 @@ public final class GrpcStatusClient {
       Q question,
       Function<R, T> decode) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    // Whatever is waited for: the name service, the certificates, the connection or the answer.
+    // One timeout covers the DNS lookup, reading certificates, connecting and the response.
     ScheduledFuture<?> end =
         EventLoops.shared()
             .schedule(() -> answer.completeExceptionally(silence(endpoint)), timeout.toNanos());
@@ -160,7 +160,7 @@ public final class GrpcStatusClient {
           @Override
           public void onCompleted() {
             channel.shutdownNow();
-            answer.completeExceptionally( // changes nothing if there was an answer
+            answer.completeExceptionally( // no effect if a response arrived
                 new ConnectionFailed(Kind.UNREACHABLE, endpoint + " answered nothing"));
           }
         });

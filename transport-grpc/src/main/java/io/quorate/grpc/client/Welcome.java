@@ -8,12 +8,12 @@ import io.quorate.grpc.Endpoint;
 import java.util.SortedMap;
 
 /**
- * What a replica tells a client that connects.
+ * A replica's handshake response to a client.
  *
- * @param group that it belongs to
- * @param node its name
- * @param members where all replicas of the group listen, so that the leader can be found by name
- * @param commandBytesMax largest command it accepts; 0 if it does not tell
+ * @param group the replica's group
+ * @param node the replica's name
+ * @param members the addresses of all members, used to look up the leader by name
+ * @param commandBytesMax the maximum command size, or 0 if not reported
  */
 public record Welcome(
     GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members, long commandBytesMax) {}

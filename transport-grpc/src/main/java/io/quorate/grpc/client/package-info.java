@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What runs in a client: a connection to one replica, and the question how a replica is.
+ * Internal: The client side of the transport: connections to replicas, and status requests.
  *
  * <p>Starting points: {@link io.quorate.grpc.client.GrpcGateway}, {@link
  * io.quorate.grpc.client.GrpcStatusClient}.

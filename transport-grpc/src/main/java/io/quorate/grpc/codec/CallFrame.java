@@ -6,19 +6,19 @@ package io.quorate.grpc.codec;
 public sealed interface CallFrame {
 
   /**
-   * First in each direction: {@code ClientHello} or {@code ServerHello}, encoded.
+   * The first frame in each direction: an encoded {@code ClientHello} or {@code ServerHello}.
    *
-   * @param message not copied, do not modify
+   * @param message the encoded bytes, which are not copied and must not be modified
    */
   record Hello(byte[] message) implements CallFrame {}
 
-  /** Calls on the way to the replica, answers on the way back. */
+  /** A batch of calls or responses. */
   record Traffic(Records records) implements CallFrame {}
 
   /**
-   * What arrived is not a frame; the stream cannot be trusted any further.
+   * An invalid frame, after which the stream cannot be trusted.
    *
-   * @param reason for people
+   * @param reason a human-readable description
    */
   record Malformed(String reason) implements CallFrame {}
 }

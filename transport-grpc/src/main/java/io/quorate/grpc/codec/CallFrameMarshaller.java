@@ -10,7 +10,10 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Frames between a client and a replica as bytes; see {@link Records} for those with calls. */
+/**
+ * Serializes the frames between a client and a replica. See {@link Records} for the layout of
+ * calls.
+ */
 final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame> {
 
   @Override
@@ -31,7 +34,7 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
   public CallFrame parse(InputStream in) {
     byte[] bytes;
     try {
-      // Exactly as long as it must be: available() of gRPC's streams is what is left.
+      // For gRPC's streams, available() is the exact remaining length.
       bytes = PeerFrameMarshaller.readExactly(in, in.available());
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory failed", e);

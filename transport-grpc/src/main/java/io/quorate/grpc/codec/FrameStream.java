@@ -9,8 +9,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * A frame on its way out: byte arrays by reference, written into the connection's buffer one after
- * the other, which is the only time they are copied.
+ * An outbound frame that references its byte arrays. They are copied only once, into the
+ * connection's buffer.
  */
 final class FrameStream extends InputStream implements KnownLength, Drainable {
   private final byte[][] parts;
@@ -20,9 +20,9 @@ final class FrameStream extends InputStream implements KnownLength, Drainable {
   private int left;
 
   /**
-   * Reads the parts in turn.
+   * Creates a stream that concatenates the parts.
    *
-   * @param lastPartBytes how much of the last part belongs to the frame
+   * @param lastPartBytes the number of bytes of the last part that belong to the frame
    */
   FrameStream(byte[][] parts, int lastPartBytes) {
     this.parts = parts;

@@ -7,8 +7,8 @@ import io.quorate.api.GroupId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in the header of a call whose it is, so that several groups can be behind one port. Earlier
- * releases leave it out, and do not look at it.
+ * The header that names a call's target group, so that several groups can share a port. Earlier
+ * releases neither send nor read it.
  */
 public final class GroupHeader {
   private static final Metadata.Key<String> KEY =
@@ -16,7 +16,7 @@ public final class GroupHeader {
 
   private GroupHeader() {}
 
-  /** The headers of a call to this group; null: to whichever is there. */
+  /** Returns the headers for a call to the given group, or to any group if it is null. */
   public static Metadata of(@Nullable GroupId group) {
     Metadata headers = new Metadata();
     if (group != null) {
@@ -25,7 +25,7 @@ public final class GroupHeader {
     return headers;
   }
 
-  /** The name of the group that is called; null if the caller does not say. */
+  /** Returns the name of the target group, or null if the header is absent. */
   public static @Nullable String read(Metadata headers) {
     return headers.get(KEY);
   }

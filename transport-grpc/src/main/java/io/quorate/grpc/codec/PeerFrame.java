@@ -9,16 +9,16 @@ import java.util.List;
 /** One gRPC message between two replicas. */
 public sealed interface PeerFrame {
 
-  /** First in each direction: who is there. */
+  /** The first frame in each direction, which identifies the sender. */
   record Hello(PeerHello hello) implements PeerFrame {}
 
-  /** Messages of the protocol, in the order in which they were sent. */
+  /** Protocol messages, in the order in which they were sent. */
   record Messages(List<WireMessage> messages) implements PeerFrame {}
 
   /**
-   * What arrived is not a frame; the stream cannot be trusted any further.
+   * An invalid frame, after which the stream cannot be trusted.
    *
-   * @param reason for people
+   * @param reason a human-readable description
    */
   record Malformed(String reason) implements PeerFrame {}
 }

@@ -16,24 +16,24 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Frames between replicas as bytes.
+ * Serializes the frames between replicas.
  *
  * <pre>
  * offset  bytes
  *      0      1  kind: 1 handshake, 2 messages
- *      4      4  CRC32C of everything after it, but for the attachments
+ *      4      4  CRC32C of everything after it, except the attachments
  *      8         kind 1: a PeerHello
  *      8      4  kind 2: length of the table
  *     12      4          length of all heads
- *     16                 table: of each message the length of its head (4), the number of its
- *                        attachments (4), and the length of each of those (4)
- *                        heads, one after the other
- *                        attachments, one after the other
+ *     16                 table: for each message, the length of its head (4), the number of
+ *                        attachments (4), and the length of each attachment (4)
+ *                        heads, concatenated
+ *                        attachments, concatenated
  * </pre>
  *
- * <p>Attachments are log entries or pieces of snapshots, which carry checksums of their own. They
- * are written from the arrays in which they are kept, and each is read into an array of its own
- * that fits exactly, because that array becomes the entry.
+ * <p>Attachments are log entries or snapshot chunks, which have their own checksums. They are
+ * written directly from their backing arrays. Each is read into a new array of exactly the right
+ * size, because that array then backs the entry.
  */
 final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame> {
   static final int HELLO = 1;

@@ -4,32 +4,32 @@ package io.quorate.grpc.codec;
 
 import io.grpc.MethodDescriptor;
 
-/** The two streams of Quorate; the single calls are those of the protobuf service. */
+/** Descriptors of the streaming gRPC methods. Unary methods are defined in the protobuf service. */
 public final class QuorateMethods {
   /**
-   * Version of frames and handshakes. Raised when an older release could not understand what a
-   * newer one sends; replicas and clients of different versions refuse each other.
+   * The version of the frames and handshakes. It is incremented when older releases could not
+   * understand the new format. Connections between different versions are rejected.
    */
   public static final int PROTOCOL_VERSION = 1;
 
-  /** Service that replicas offer each other. */
+  /** The name of the replica-to-replica service. */
   public static final String PEER_SERVICE = "quorate.v1.Peer";
 
-  /** Service that replicas offer clients. */
+  /** The name of the client-facing service. */
   public static final String CLIENT_SERVICE = "quorate.v1.Client";
 
-  /** One stream between two replicas, for the messages of both. */
+  /** The bidirectional message stream between two replicas. */
   public static final MethodDescriptor<PeerFrame, PeerFrame> EXCHANGE =
       stream(PEER_SERVICE, "Exchange", new PeerFrameMarshaller());
 
   /**
-   * Beside {@link #EXCHANGE}, on the same connection: messages that need not wait for others.
-   * Earlier releases do not have it.
+   * A second stream on the same connection as {@link #EXCHANGE}, for messages that may overtake
+   * others. Earlier releases do not support it.
    */
   public static final MethodDescriptor<PeerFrame, PeerFrame> OVERTAKE =
       stream(PEER_SERVICE, "Overtake", new PeerFrameMarshaller());
 
-  /** One stream of a client: calls one way, answers the other, many a frame. */
+  /** A client's stream of batched calls and responses. */
   public static final MethodDescriptor<CallFrame, CallFrame> CALLS =
       stream(CLIENT_SERVICE, "Calls", new CallFrameMarshaller());
 

@@ -14,42 +14,41 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the records of several threads into frames, and hands those to one stream, by one thread
- * at a time, while the stream is ready for more.
+ * Batches records from multiple threads into frames and writes them to one stream. Writes are
+ * serialized and respect flow control.
  *
- * <p>Once it is open, frames are sent by the event loop of the stream: all that is gathered until
- * the loop comes to it travels together, however often it was flushed. So the busier the loop or
- * the slower the line, the fewer and larger the messages, and nothing waits for company.
+ * <p>Once the pump is open, the stream's event loop sends the frames. All records queued by the
+ * time the loop runs are sent together, regardless of the number of flushes. Batches therefore grow
+ * when the loop is busy or the link is slow, but a flushed record never waits for a batch to fill.
  *
- * <p>All methods may be called by any thread; none blocks but for the moment that another one needs
- * to copy a record.
+ * <p>This class is thread-safe. Methods block only while another thread copies a record.
  */
 public final class RecordPump {
   private static final int SPARE_FRAMES_MAX = 2;
 
-  /** The stream, as far as it is needed; called by one thread at a time. */
+  /** The stream operations that the pump needs. Called by one thread at a time. */
   public interface Wire {
-    /** Whether the stream can take a frame without keeping it for long. */
+    /** Returns true if the stream can accept a frame without excessive buffering. */
     boolean isReady();
 
-    /** Sends; the frame may be reused afterwards. */
+    /** Sends a frame. The frame may be reused after this method returns. */
     void write(CallFrame frame);
 
-    /** Ends the stream, once. */
+    /** Closes the stream. Called at most once. */
     void close(Status status, Metadata trailers);
   }
 
-  /** What became of a record. */
+  /** The result of offering a record. */
   public enum Offer {
-    /** It waits, or is sent. */
+    /** The record was queued or sent. */
     TAKEN,
-    /** Too much waits; nothing was kept. */
+    /** The record was rejected because the queue is full. */
     FULL,
-    /** The stream has ended; nothing was kept. */
+    /** The record was rejected because the stream has ended. */
     CLOSED
   }
 
-  /** How to end the stream. */
+  /** The status and trailers with which to close the stream. */
   private record Ending(Status status, Metadata trailers) {}
 
   private final Wire wire;
@@ -70,13 +69,13 @@ public final class RecordPump {
   private volatile CallFrame.@Nullable Hello hello;
   private volatile @Nullable Ending ending;
   private volatile boolean ended;
-  private boolean closed; // guarded by the drain
+  private boolean closed; // accessed only in the drain loop
 
   /**
-   * Makes a pump that holds everything back but the handshake until it is opened.
+   * Creates a pump that sends only the handshake until it is opened.
    *
-   * @param frameBytes size from which a frame is sent without a flush
-   * @param bytesMax what may wait; a single larger record passes if it is alone
+   * @param frameBytes the size at which a frame is sent without a flush
+   * @param bytesMax the queue limit; a larger record is accepted if the queue is empty
    */
   public RecordPump(Wire wire, int frameBytes, long bytesMax) {
     this.wire = wire;
@@ -92,9 +91,9 @@ public final class RecordPump {
   }
 
   /**
-   * Lets records pass from now on.
+   * Starts sending records.
    *
-   * @param eventLoop of the stream
+   * @param eventLoop the stream's event loop
    */
   public void open(Executor eventLoop) {
     loop = eventLoop;
@@ -133,7 +132,10 @@ public final class RecordPump {
     return Offer.TAKEN;
   }
 
-  /** Adds a refusal, however much waits: the calls that it may answer are bounded elsewhere. */
+  /**
+   * Queues a refusal regardless of the queue limit. The number of pending calls is bounded
+   * elsewhere.
+   */
   public void refuse(long tag, Refusal refusal) {
     boolean due;
     lock.lock();
@@ -163,7 +165,7 @@ public final class RecordPump {
     return true;
   }
 
-  /** Sends what was gathered, as soon as the stream is ready. */
+  /** Sends the queued records as soon as the stream is ready. */
   public void flush() {
     lock.lock();
     try {
@@ -174,7 +176,7 @@ public final class RecordPump {
     writer.schedule(loop);
   }
 
-  /** Bytes that wait. */
+  /** Returns the number of queued bytes. */
   public long waitingBytes() {
     lock.lock();
     try {
@@ -184,7 +186,7 @@ public final class RecordPump {
     }
   }
 
-  /** Sends all that waits, ready or not, then ends the stream. */
+  /** Sends all queued records, ignoring flow control, and then closes the stream. */
   public void close(Status status, Metadata trailers) {
     if (ending == null) {
       ending = new Ending(status, trailers);
@@ -193,9 +195,9 @@ public final class RecordPump {
   }
 
   /**
-   * The stream has ended: nothing is taken or sent any more.
+   * Stops accepting and sending records because the stream has ended.
    *
-   * @param unsent is told the tag of each record that was surely not sent
+   * @param unsent receives the tag of each record that was definitely not sent
    */
   public void ended(LongConsumer unsent) {
     ended = true;
@@ -221,12 +223,12 @@ public final class RecordPump {
     }
   }
 
-  /** Sends what waits, as far as the stream is ready for it; to be called when it becomes so. */
+  /** Sends queued frames while the stream is ready. Call this whenever it becomes ready. */
   public void drain() {
     writer.drain();
   }
 
-  /** A stream that cannot be written to ends, which answers all that is on it. */
+  /** Closes the stream after a write failure, which fails all of its pending calls. */
   private void abort(Status status) {
     if (!closed) {
       closed = true;
@@ -287,7 +289,7 @@ public final class RecordPump {
 
   private void reuse(Records records) {
     if (records.capacity() > 2 * frameBytes) {
-      return; // a rare large record must not be paid for ever after
+      return; // do not retain a buffer that grew for a rare large record
     }
     records.clear();
     lock.lock();

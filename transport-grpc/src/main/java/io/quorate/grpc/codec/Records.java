@@ -7,23 +7,23 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A frame of many calls or many answers, and a cursor over it: written and read in place, without
- * an object for each.
+ * A frame of calls or responses, with a cursor. Records are written and read in place, without
+ * allocating an object for each.
  *
  * <pre>
- * offset  bytes  of each record, after the frame's prefix of 8
- *      0      1  what: see {@link What}
- *      1      1  detail: kind of command, freshness of a read, administrative request, refusal
- *      2      2  bytes of the leader's name at the front of the payload, in a refusal
+ * offset  bytes  of each record, after the frame's 8-byte prefix
+ *      0      1  record type: see {@link What}
+ *      1      1  detail: command kind, read consistency, admin request type or refusal code
+ *      2      2  in a refusal, length of the leader's name at the start of the payload
  *      4      4  length of the payload
- *      8      8  tag, chosen by the client, repeated in the answer
- *     16      8  session | argument of the freshness | index
+ *      8      8  tag, chosen by the client and echoed in the response
+ *     16      8  session | read consistency argument | index
  *     24      8  sequence | epoch
- *     32      8  acknowledged below
+ *     32      8  sequence number below which results are acknowledged
  *     40         payload: command, query, target of a request, result, or name and text
  * </pre>
  *
- * <p>Not safe for several threads.
+ * <p>This class is not thread-safe.
  */
 public final class Records {
   /** Bytes of a record before its payload. */
@@ -39,27 +39,25 @@ public final class Records {
     /** A read; detail is 1 linearizable, 2 lease, 3 bounded (nanoseconds), 4 local (index). */
     public static final int READ = 2;
 
-    /**
-     * An administrative request; detail is 1 transfer of leadership, 2 snapshot, 3 change of
-     * members.
-     */
+    /** An admin request; detail is 1 leadership transfer, 2 snapshot, 3 membership change. */
     public static final int ADMIN = 3;
 
-    /** An answer with a result. */
+    /** A successful response with a result. */
     public static final int DONE = 4;
 
-    /** An answer without; detail is the number that {@link RefusalTable} gives. */
+    /** A refusal; detail is its number in {@link RefusalTable}. */
     public static final int REFUSED = 5;
 
     /**
-     * A question about something else than the state machine; detail is the number of its {@link
-     * io.quorate.core.port.Gateway.Subject}. Releases that do not know it refuse it.
+     * A query that does not go to the state machine; detail is the number of its {@link
+     * io.quorate.core.port.Gateway.Subject}. Releases that do not support it refuse it.
      */
     public static final int ASK = 6;
 
     /**
-     * Names the group id of the sessions whose commands follow, in place of a session. It has no
-     * answer. Earlier releases refuse it, and the client ignores that refusal.
+     * Sets the group ID for the session commands that follow. The ID is in the session field, and
+     * there is no response. Earlier releases refuse this record, and the client ignores that
+     * refusal.
      */
     public static final int GROUP = 7;
 
@@ -72,7 +70,7 @@ public final class Records {
   private int at;
   private int next = PREFIX_BYTES;
 
-  /** Starts an empty frame with room for about {@code expectedBytes}. */
+  /** Creates an empty frame with an initial capacity of about {@code expectedBytes}. */
   public Records(int expectedBytes) {
     bytes = new byte[PREFIX_BYTES + expectedBytes];
     length = PREFIX_BYTES;
@@ -87,7 +85,7 @@ public final class Records {
     return new Records(frame, frame.length);
   }
 
-  /** Bytes that a record takes. */
+  /** Returns the encoded size of a record. */
   public static int sizeOf(int payloadBytes) {
     return HEADER_BYTES + payloadBytes;
   }
@@ -122,35 +120,39 @@ public final class Records {
     count++;
   }
 
-  /** Says how much of the payload just appended is the leader's name; less than 64 KiB. */
+  /**
+   * Sets the length of the leader's name in the last appended payload. It must be less than 64 KiB.
+   */
   void nameBytes(int nameBytes) {
     bytes[at + 2] = (byte) nameBytes;
     bytes[at + 3] = (byte) (nameBytes >> 8);
   }
 
-  /** Empties the frame to be written anew. */
+  /** Empties the frame for reuse. */
   public void clear() {
     length = PREFIX_BYTES;
     count = 0;
     rewind();
   }
 
-  /** Number of records appended. */
+  /** Returns the number of records appended. */
   public int count() {
     return count;
   }
 
-  /** Length of the frame in bytes. */
+  /** Returns the length of the frame in bytes. */
   public int length() {
     return length;
   }
 
-  /** Bytes that this frame holds in memory. */
+  /** Returns the size of the backing array. */
   public int capacity() {
     return bytes.length;
   }
 
-  /** The array that holds the frame, and with it all payloads; valid until the frame changes. */
+  /**
+   * Returns the backing array, which includes all payloads. It is valid until the frame changes.
+   */
   public byte[] bytes() {
     return bytes;
   }
@@ -182,7 +184,7 @@ public final class Records {
     next = PREFIX_BYTES;
   }
 
-  /** Moves to the next record; false when there is none. */
+  /** Moves to the next record. Returns false if there is none. */
   public boolean advance() {
     if (next >= length) {
       return false;
@@ -192,47 +194,47 @@ public final class Records {
     return true;
   }
 
-  /** One of {@link What}, or something that this release does not know. */
+  /** Returns the record type: a {@link What} constant, or a value unknown to this release. */
   public int what() {
     return bytes[at];
   }
 
-  /** Depends on {@link #what}. */
+  /** Returns the detail byte, whose meaning depends on {@link #what}. */
   public int detail() {
     return bytes[at + 1];
   }
 
-  /** The client's own number for the call. */
+  /** Returns the client-assigned ID of the call. */
   public long tag() {
     return Bytes.getLong(bytes, at + 8);
   }
 
-  /** Session, argument of the freshness, or index. */
+  /** Returns the session, read consistency argument or index, depending on the record type. */
   public long first() {
     return Bytes.getLong(bytes, at + 16);
   }
 
-  /** Sequence or epoch. */
+  /** Returns a command's sequence number or a result's epoch. */
   public long second() {
     return Bytes.getLong(bytes, at + 24);
   }
 
-  /** Acknowledged below. */
+  /** Returns the sequence number below which the client has acknowledged all results. */
   public long third() {
     return Bytes.getLong(bytes, at + 32);
   }
 
-  /** Where the payload begins in {@link #bytes}. */
+  /** Returns the offset of the payload in {@link #bytes}. */
   public int payloadAt() {
     return at + HEADER_BYTES;
   }
 
-  /** Length of the payload. */
+  /** Returns the length of the payload. */
   public int payloadBytes() {
     return Bytes.getInt(bytes, at + 4);
   }
 
-  /** A copy of the payload. */
+  /** Returns a copy of the payload. */
   public byte[] payload() {
     return Arrays.copyOfRange(bytes, payloadAt(), payloadAt() + payloadBytes());
   }

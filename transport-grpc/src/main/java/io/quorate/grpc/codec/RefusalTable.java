@@ -14,11 +14,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the wire carries for each refusal, both ways: a number in the records of a stream, a gRPC
- * status with that number in its trailers where a whole stream or a single call is refused.
+ * Maps refusals to and from their wire format. In a stream record, a refusal is a number. For a
+ * whole stream or a unary call, it is a gRPC status with that number in the trailers.
  *
- * <p>A status without that number was not made by a replica but on the way, and is read as what can
- * safely be said about the call it ended: {@link RefusalCode#INDETERMINATE}.
+ * <p>A status without the number comes from the transport rather than a replica. The call's outcome
+ * is then unknown, so it maps to {@link RefusalCode#INDETERMINATE}.
  */
 public final class RefusalTable {
   private static final Metadata.Key<String> NUMBER =
@@ -29,7 +29,7 @@ public final class RefusalTable {
 
   private RefusalTable() {}
 
-  /** One line for each refusal: its number in a record, its status for everybody else. */
+  /** The wire number and gRPC status code of each refusal code. */
   private enum Row {
     COMMAND_FAILED(RefusalCode.COMMAND_FAILED, 1, Status.Code.ABORTED),
     RESULT_DROPPED(RefusalCode.RESULT_DROPPED, 2, Status.Code.DATA_LOSS),
@@ -71,12 +71,12 @@ public final class RefusalTable {
     }
   }
 
-  /** Number of a refusal in a record. */
+  /** Returns the wire number of a refusal code. */
   public static int number(RefusalCode code) {
     return Row.of(code).number;
   }
 
-  /** The refusal with this number; one that this release does not know is indeterminate. */
+  /** Returns the code for a wire number, or {@code INDETERMINATE} if the number is unknown. */
   public static RefusalCode code(int number) {
     for (Row row : Row.ROWS) {
       if (row.number == number) {
@@ -86,7 +86,7 @@ public final class RefusalTable {
     return RefusalCode.INDETERMINATE;
   }
 
-  /** Appends an answer without a result; a very long text is cut. */
+  /** Appends a refusal record, truncating a very long text. */
   public static void append(Records records, long tag, Refusal refusal) {
     byte[] text = refusal.text().getBytes(StandardCharsets.UTF_8);
     int textBytes = Math.min(text.length, TEXT_BYTES_MAX);
@@ -99,7 +99,7 @@ public final class RefusalTable {
     records.nameBytes(name.length);
   }
 
-  /** Reads the refusal that the cursor stands on. */
+  /** Reads the refusal at the cursor. */
   public static Refusal read(Records records) {
     int nameBytes = Math.min(records.nameBytes(), records.payloadBytes());
     int from = records.payloadAt();
@@ -108,7 +108,7 @@ public final class RefusalTable {
     return new Refusal(code(records.detail()), leader, text);
   }
 
-  /** The refusal of a whole stream or of a single call. */
+  /** Converts a refusal to the status for a whole stream or a unary call. */
   public static StatusRuntimeException status(Refusal refusal) {
     Row row = Row.of(refusal.code());
     return new StatusRuntimeException(
@@ -121,7 +121,7 @@ public final class RefusalTable {
     return new ServerCall.Listener<>() {};
   }
 
-  /** What is added to the status of a refusal so that it can be read back exactly. */
+  /** Returns the trailers that let the receiver reconstruct a refusal exactly. */
   public static Metadata trailers(Refusal refusal) {
     Metadata trailers = new Metadata();
     trailers.put(NUMBER, Integer.toString(number(refusal.code())));
@@ -132,7 +132,10 @@ public final class RefusalTable {
     return trailers;
   }
 
-  /** Reads what {@link #status} and {@link #trailers} carried; null if no replica wrote them. */
+  /**
+   * Decodes a refusal encoded by {@link #status} and {@link #trailers}. Returns null if the status
+   * did not come from a replica.
+   */
   public static @Nullable Refusal written(Status status, @Nullable Metadata trailers) {
     String number = trailers == null ? null : trailers.get(NUMBER);
     if (number == null || trailers == null) {
@@ -149,13 +152,13 @@ public final class RefusalTable {
     return new Refusal(code, leader == null ? null : name(leader), text);
   }
 
-  /** Reads any status that ended a call which may have been carried out. */
+  /** Converts any status to a refusal, assuming that the call may have been executed. */
   public static Refusal of(Status status, @Nullable Metadata trailers) {
     Refusal written = written(status, trailers);
     return written != null ? written : Refusal.of(RefusalCode.INDETERMINATE, describe(status));
   }
 
-  /** What a status says, for people. */
+  /** Returns a human-readable description of a status. */
   public static String describe(Status status) {
     StringBuilder text = new StringBuilder(status.getCode().toString());
     if (status.getDescription() != null) {
@@ -172,7 +175,7 @@ public final class RefusalTable {
     try {
       return NodeId.of(text);
     } catch (IllegalArgumentException e) {
-      return null; // a hint that cannot be used is no hint
+      return null; // ignore an invalid leader hint
     }
   }
 

@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reports and addresses as protobuf messages, both ways. */
+/** Converts status reports and member addresses to and from protobuf messages. */
 public final class Reports {
   private Reports() {}
 
@@ -54,7 +54,7 @@ public final class Reports {
   /**
    * Decodes a report.
    *
-   * @throws IllegalArgumentException a name in it is not one
+   * @throws IllegalArgumentException if it contains an invalid name
    */
   public static ReplicaReport decode(StatusReply reply) {
     return new ReplicaReport(
@@ -91,7 +91,7 @@ public final class Reports {
             decode(past.getRole()), past.getEpoch(), leader(past.getLeader()), past.getReason()));
   }
 
-  /** Encodes where replicas listen. */
+  /** Encodes member addresses. */
   public static List<Member> encode(SortedMap<NodeId, Endpoint> members) {
     List<Member> encoded = new ArrayList<>();
     for (Map.Entry<NodeId, Endpoint> member : members.entrySet()) {
@@ -106,9 +106,9 @@ public final class Reports {
   }
 
   /**
-   * Decodes where replicas listen.
+   * Decodes member addresses.
    *
-   * @throws IllegalArgumentException a name or address in it is not one
+   * @throws IllegalArgumentException if a name or address is invalid
    */
   public static SortedMap<NodeId, Endpoint> decode(List<Member> members) {
     SortedMap<NodeId, Endpoint> decoded = new TreeMap<>();
@@ -189,7 +189,7 @@ public final class Reports {
       case FOLLOWER -> Role.FOLLOWER;
       case CANDIDATE -> Role.CANDIDATE;
       case HALTED -> Role.HALTED;
-      // A role of a later release: it can be counted on for nothing.
+      // Treat an unknown role from a later release as a replica that cannot be relied on.
       case RECOVERING, ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.RECOVERING;
     };
   }

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Who may do what.
+ * Parses the access control settings. A name without a token refers to a certificate.
  *
  * <pre>{@code
  * quorate.access {
  *   read = [dashboard]          # each right includes those before it
  *   write = [shop]
  *   operate = ["ann@example.org"]
- *   tokens { shop = 9f86d0…, dashboard = 60303a… }   # SHA-256 of each; others are of certificates
+ *   tokens { shop = 9f86d0…, dashboard = 60303a… }   # SHA-256 of each token
  *   peers = named               # a replica's certificate must name it, or its host
  * }
  * }</pre>
@@ -30,23 +30,23 @@ final class AccessSection {
 
   private AccessSection() {}
 
-  /** Whose certificate may speak as a replica: the replica's own, or any of the authority. */
+  /** Whether a replica needs a certificate that names it, or may use any that the CA has signed. */
   private enum Peers {
     NAMED,
     ANY
   }
 
   /**
-   * Reads it, and notes what is wrong.
+   * Parses the section and records any problems in it.
    *
-   * @param certificates whether callers may show any
+   * @param certificates whether callers can present certificates
    */
   static AccessRules read(ConfigSection section, boolean certificates) {
     Map<String, String> tokens = tokens(section.section("tokens"));
     Map<String, Right> rights = new HashMap<>();
     for (Right right : List.of(Right.READ, Right.WRITE, Right.OPERATE)) {
       for (String name : section.names(right.key())) {
-        rights.put(name, right); // the last one includes the others
+        rights.put(name, right); // a later right includes the earlier ones
         if (!certificates && !name.equals(ANYBODY) && !tokens.containsValue(name)) {
           section.problem(
               right.key(),
@@ -73,7 +73,7 @@ final class AccessSection {
         .texts()
         .forEach((name, text) -> {
           String hash = text.strip().toLowerCase(Locale.ROOT);
-          if (!SHA_256.matcher(hash).matches()) { // not repeated: it may be the token
+          if (!SHA_256.matcher(hash).matches()) { // do not echo the value: it may be the token
             section.problem(
                 ConfigSection.keyOf(name),
                 "is no SHA-256: write the 64 digits that sha256sum prints for the token's file");

@@ -19,16 +19,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport {@code grpc}.
+ * The plugin for the {@code grpc} transport.
  *
  * <pre>{@code
  * quorate.grpc {
- *   peer-queue = 64 MiB           # what may wait for one slow peer
+ *   peer-queue = 64 MiB           # send queue limit per peer
  *   message = 80 MiB              # largest message accepted; entries and results must fit
- *   reconnect = 20 ms .. 1 s      # waits between attempts to connect
- *   client-certificates = true    # with TLS: turn clients without a certificate away
- *   token-file = shop.token       # by which clients are known; see AccessSection
- *   plain-tokens = false          # send and take tokens without TLS, too
+ *   reconnect = 20 ms .. 1 s      # reconnect backoff
+ *   client-certificates = true    # with TLS, reject clients without a certificate
+ *   token-file = shop.token       # the client's token; see AccessSection
+ *   plain-tokens = false          # whether tokens may be sent and accepted without TLS
  * }
  * }</pre>
  */
@@ -85,7 +85,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
         access.map(it -> it.again(now -> AccessSection.read(now, tls != null))).orElse(null));
   }
 
-  /** A member that is not on this machine; null if there is none. */
+  /** Returns a member address that is not a loopback address, or null if there is none. */
   private static @Nullable Endpoint elsewhere(ConfigSection section) {
     ConfigSection members = section.beside("members").orElse(null);
     if (members == null) {
@@ -98,7 +98,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
           return member;
         }
       } catch (IllegalArgumentException e) {
-        return null; // said where the members are read
+        return null; // reported when the members are parsed
       }
     }
     return null;

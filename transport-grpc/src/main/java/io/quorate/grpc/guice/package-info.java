@@ -1,8 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Makes this module a transport of Quorate nodes and clients: settings, wiring, and the
- * node's own view of the network.
+ * Internal: The plugin that configures gRPC as the transport of Quorate nodes and clients.
  *
  * <p>Starting point: {@link io.quorate.grpc.guice.GrpcTransportPlugin}.
  */

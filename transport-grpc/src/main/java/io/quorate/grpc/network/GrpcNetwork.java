@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The network as nodes and clients ask for it, made of this module's parts. */
+/** The gRPC implementation of the network used by nodes and clients. */
 public final class GrpcNetwork implements Network {
   private static final Logger log = LoggerFactory.getLogger(GrpcNetwork.class);
 
-  /** What in-flight calls of clients get to be answered when a node stops. */
+  /** How long a stopping node waits for in-flight client calls. */
   private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
 
   private final GrpcSettings settings;
@@ -173,7 +173,7 @@ public final class GrpcNetwork implements Network {
     return endpoints;
   }
 
-  /** The network end of a replica of this process. */
+  /** The server and peer transport of a local replica. */
   private record End(GrpcServer server, GrpcTransport peers) implements ReplicaEnd {
     @Override
     public Transport transport() {
@@ -190,7 +190,7 @@ public final class GrpcNetwork implements Network {
       try {
         server.drainClients().get(DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        // What is left is told that nobody knows, when the connections end.
+        // The remaining calls fail when the connections close, commands with an unknown outcome.
         return;
       } catch (ExecutionException e) {
         throw new IllegalStateException("draining has no way to fail", e);
@@ -206,7 +206,7 @@ public final class GrpcNetwork implements Network {
     }
   }
 
-  /** A replica elsewhere. */
+  /** The client for a remote replica. */
   private static final class Remote implements RemoteReplica {
     private final ClientConfig config;
     private final Endpoint endpoint;

@@ -10,15 +10,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code quorate.grpc}.
+ * The settings in {@code quorate.grpc}.
  *
- * @param peerQueueBytesMax what may wait for one peer
- * @param messageBytesMax largest message accepted; entries and results must fit
- * @param reconnectMin wait after the first failure to connect
- * @param reconnectMax longest wait between two attempts
- * @param tls null for plain text
- * @param token by which clients and this replica are known to others; null: none
- * @param access who may do what, as it is whenever that is asked; null: whoever comes may do all
+ * @param peerQueueBytesMax the send queue limit per peer
+ * @param messageBytesMax the maximum inbound message size; entries and results must fit
+ * @param reconnectMin the initial reconnect delay
+ * @param reconnectMax the maximum reconnect delay
+ * @param tls the TLS files, or null for plaintext
+ * @param token the token with which this client or replica authenticates, or null
+ * @param access supplies the current access rules, or null to allow everything
  */
 public record GrpcSettings(
     long peerQueueBytesMax,

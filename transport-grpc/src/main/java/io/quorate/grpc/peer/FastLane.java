@@ -16,15 +16,15 @@ import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.codec.QuorateMethods;
 
 /**
- * A second stream on the connection of two replicas, for messages that may overtake others. HTTP/2
- * gives the streams of a connection turns, so a sign of life need not wait until an entry of
- * megabytes is through. The side that dialled opens it once the handshake is over, and it ends with
- * the connection. An earlier release refuses it: then everything goes over the one stream.
+ * A second stream on a peer connection, for priority messages that may overtake others. HTTP/2
+ * interleaves streams, so a heartbeat need not wait behind a multi-megabyte entry. The dialer opens
+ * the stream after the handshake, and it ends with the connection. Earlier releases reject it, in
+ * which case all messages use the main stream.
  */
 final class FastLane {
   private FastLane() {}
 
-  /** Asks the peer for one, on the event loop of the connection. */
+  /** Opens the fast lane. Must be called on the connection's event loop. */
   static void open(
       ManagedChannel channel, GroupId group, PeerStream stream, NodeId peer, PeerInbox inbox) {
     ClientCall<PeerFrame, PeerFrame> call =
@@ -32,7 +32,7 @@ final class FastLane {
     call.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onHeaders(Metadata headers) { // it was accepted
+          public void onHeaders(Metadata headers) { // the peer accepted the stream
             stream.fastLane(new PeerDialer.CallWire(call));
           }
 
@@ -60,7 +60,7 @@ final class FastLane {
     call.request(1);
   }
 
-  /** The other side. */
+  /** Accepts the fast lanes that peers open. */
   static final class Acceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     private final PeerAcceptor acceptor;
     private final PeerInbox inbox;

@@ -18,24 +18,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Messages between the replicas of a group over gRPC.
+ * Carries messages between the replicas of a group over gRPC.
  *
- * <p>There is one stream between two replicas, dialled by the one whose name comes first, and used
- * by both. If that one does not come for a while the other one dials: its address may have changed,
- * and not every replica knows the new one yet. It dials without waiting if {@link #members} gives
- * the peer's address. The stream begins with a handshake; replicas that do not fit (another group,
- * another version, settings that differ) tell so, once, at both ends, and try again slowly: see
- * {@link #peerProblems()}. A lost connection is made anew with growing waits.
+ * <p>Each pair of replicas shares one bidirectional stream, dialed by the replica whose name sorts
+ * first. If it does not connect for a while, the other replica dials, because that replica's
+ * address may have changed without all members knowing yet. It dials immediately if {@link
+ * #members} provides the peer's address. The stream starts with a handshake. If the group, version
+ * or settings do not match, both replicas log the problem once and retry slowly (see {@link
+ * #peerProblems()}). Lost connections are reestablished with exponential backoff.
  *
- * <p>What is sent while there is no connection is dropped. What waits for a slow peer is bounded in
- * bytes; beyond that the newest messages are dropped. Messages to one peer arrive in the order in
- * which one thread sent them, as long as the connection lasts, but for those that {@linkplain
- * ProtocolMessage#mayOvertake may overtake} others; and they are gathered into frames, so many
- * small ones cost little more than one.
+ * <p>Messages sent while disconnected are dropped. Each peer's send queue is bounded in bytes, and
+ * new messages are dropped when it is full. Within one connection, messages from one thread arrive
+ * in order, except for those that {@linkplain ProtocolMessage#mayOvertake may overtake} others.
+ * Messages are batched into frames, so many small ones cost little more than one.
  *
- * <p>Everything runs on the shared event loops, the listener included. The peers' connections
- * arrive through {@link #service()}, which the node's {@link io.quorate.grpc.server.GrpcServer}
- * offers.
+ * <p>I/O and message delivery to the listener run on the shared event loops. Inbound connections
+ * arrive through {@link #service()}, which is registered with the node's {@link
+ * io.quorate.grpc.server.GrpcServer}.
  */
 public final class GrpcTransport implements Transport {
   private final MessageCodec codec;
@@ -45,19 +44,19 @@ public final class GrpcTransport implements Transport {
   private final ServerServiceDefinition service;
 
   /**
-   * Prepares a transport with connections of its own; nothing happens before {@link #start}.
+   * Creates a transport with its own connections. It is inactive until {@link #start}.
    *
-   * @throws IllegalArgumentException the TLS files are of no use
+   * @throws IllegalArgumentException if the TLS files are invalid
    */
   public GrpcTransport(PeerConfig config, MessageCodec codec) {
     this(config, codec, new SharedChannels(config.tls(), config.limits().messageBytesMax()));
   }
 
   /**
-   * Prepares a transport that shares connections with those of other groups.
+   * Creates a transport that shares connections with the transports of other groups.
    *
-   * @param channels of the port at which this replica is reached
-   * @throws IllegalArgumentException the TLS files are of no use
+   * @param channels the connection pool of this replica's port
+   * @throws IllegalArgumentException if the TLS files are invalid
    */
   public GrpcTransport(PeerConfig config, MessageCodec codec, SharedChannels channels) {
     TlsFiles tls = config.tls();
@@ -75,7 +74,7 @@ public final class GrpcTransport implements Transport {
             .build();
   }
 
-  /** What the node's server must offer for other replicas to reach this one. */
+  /** Returns the service that the node's server must register to accept peer connections. */
   public ServerServiceDefinition service() {
     return service;
   }
@@ -91,7 +90,7 @@ public final class GrpcTransport implements Transport {
     peers.members(members);
   }
 
-  /** Where the members are now, this replica included. */
+  /** Returns the current addresses of all members, including this replica. */
   public SortedMap<NodeId, Endpoint> addresses() {
     return peers.addresses();
   }
@@ -106,20 +105,20 @@ public final class GrpcTransport implements Transport {
     link.send(messages, codec);
   }
 
-  /** Whether there is a connection to a peer. */
+  /** Returns true if the peer is connected. */
   public boolean connected(NodeId peer) {
     PeerLink link = peers.link(peer);
     return link != null && link.connected();
   }
 
-  /** Bytes that wait to be sent to a peer. */
+  /** Returns the number of bytes queued for a peer. */
   public long queuedBytes(NodeId peer) {
     PeerLink link = peers.link(peer);
     PeerStream stream = link == null ? null : link.live();
     return stream == null ? 0 : stream.queuedBytes();
   }
 
-  /** Why there is no connection, for each peer without one of which a reason is known. */
+  /** Returns the last known connection problem of each disconnected peer. */
   public SortedMap<NodeId, ConnectionProblem> peerProblems() {
     SortedMap<NodeId, ConnectionProblem> problems = new TreeMap<>();
     peers
@@ -138,12 +137,12 @@ public final class GrpcTransport implements Transport {
     return stats.counters();
   }
 
-  /** What was sent, received and dropped. */
+  /** Returns the counters of sent, received and dropped messages. */
   public TransportStats stats() {
     return stats;
   }
 
-  /** Ends all connections without waiting; no message is handed on from now on. */
+  /** Closes all connections without waiting, and stops delivering messages. */
   @Override
   public void close() {
     inbox.close();

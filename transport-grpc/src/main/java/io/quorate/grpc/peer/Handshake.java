@@ -21,11 +21,11 @@ import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What two replicas tell each other first, and whether that fits. */
+/** Builds and validates the handshake messages that replicas exchange. */
 final class Handshake {
   private Handshake() {}
 
-  /** For a peer that does not fit. */
+  /** Builds a handshake without replica state, for an incompatible peer. */
   static PeerFrame.Hello own(PeerConfig config) {
     return own(config, Greeting.NOTHING);
   }
@@ -74,7 +74,7 @@ final class Handshake {
     return new PeerFrame.Hello(hello.build());
   }
 
-  /** What a peer tells of its memory. */
+  /** Extracts the replica state that a peer reported in its handshake. */
   static Greeting greeting(PeerHello theirs) {
     MetReplica met = theirs.getReceiver();
     return new Greeting(
@@ -111,12 +111,15 @@ final class Handshake {
             theirs.getAdmission().getLine());
   }
 
-  /** Whether the replicas themselves find out if they belong together; see {@link Greeting}. */
+  /**
+   * Returns true if the handshake has admission data, in which case the replica rather than the
+   * transport checks membership. See {@link Greeting}.
+   */
   private static boolean tellsMembers(PeerHello theirs) {
     return admission(theirs).word() != Admission.Word.UNTOLD;
   }
 
-  /** Who says hello; null if it is this replica itself, or has no name. */
+  /** Returns the sender's name, or null if it is invalid or is this replica's own name. */
   static @Nullable NodeId sender(PeerConfig config, PeerHello theirs) {
     try {
       NodeId sender = NodeId.of(theirs.getNode());
@@ -127,11 +130,11 @@ final class Handshake {
   }
 
   /**
-   * Compares, in the order in which a difference explains the others.
+   * Checks that a peer is compatible. The most fundamental mismatch is reported first.
    *
-   * @param expected who was dialled; null if they dialled
-   * @param members where the members are, as this replica knows them
-   * @return null if all fits
+   * @param expected the dialed peer, or null for an inbound connection
+   * @param members the member addresses known to this replica
+   * @return the mismatch, or null if there is none
    */
   static @Nullable ConnectionProblem check(
       PeerConfig config,

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the connections of peers that dial this replica. */
+/** Accepts inbound peer connections. */
 final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   private static final Logger log = LoggerFactory.getLogger(PeerAcceptor.class);
 
@@ -63,7 +63,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     return new Accepted(call);
   }
 
-  /** The stream that came over the same connection, if it is of use. */
+  /** Returns the established main stream on the same connection as {@code call}, or null. */
   @Nullable Accepted beside(ServerCall<?, ?> call) {
     SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     return address == null ? null : byAddress.get(address);
@@ -85,7 +85,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     }
   }
 
-  /** Callbacks of one stream come from one event loop, one at a time. */
+  /** An inbound stream. Its callbacks run serially on one event loop. */
   final class Accepted extends ServerCall.Listener<PeerFrame> {
     private final PeerStream stream;
     private final @Nullable SocketAddress address;
@@ -103,7 +103,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       return stream;
     }
 
-    /** Who is at the other end; null before the handshake. */
+    /** Returns the peer's name, or null before the handshake. */
     @Nullable NodeId peer() {
       PeerLink known = link;
       return known == null ? null : known.peer();
@@ -163,7 +163,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         logRefusal(text);
       }
       if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {
-        stream.greet(Handshake.own(config)); // the other side will find the same difference
+        stream.greet(Handshake.own(config)); // lets the peer detect the same mismatch
       }
       stream.close(Status.FAILED_PRECONDITION.withDescription(text));
     }
@@ -175,8 +175,9 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       PeerLink found = peers.link(peer);
       UUID incarnation = Handshake.incarnation(hello);
       if (found != null && found.isConnectedToOtherThan(incarnation)) {
-        // Refused before its start is stored, which would lock the connected process out. If that
-        // one is dead, the keepalive ends its connection, and a later attempt succeeds.
+        // Reject the caller before recording its start, which would lock out the connected process.
+        // If that process is dead, the keepalive closes its connection and a later attempt
+        // succeeds.
         String text = "another process with the name " + peer + " is connected to " + config.self();
         logRefusal(text);
         stream.close(Status.UNAVAILABLE.withDescription(text));
@@ -196,7 +197,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (ended) {
         return;
       }
-      if (!inbox.isOpen()) { // it has nothing to tell yet, or any more
+      if (!inbox.isOpen()) { // no replica state is available for the handshake
         stream.close(Status.UNAVAILABLE.withDescription("the replica is starting or closing"));
         return;
       }
@@ -209,7 +210,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       link = met;
       if (met.connected() && config.self().compareTo(met.peer()) < 0) {
-        stream.close(Status.UNAVAILABLE.withDescription("connected already")); // by this side
+        stream.close(Status.UNAVAILABLE.withDescription("connected already")); // keep ours
         return;
       }
       stream.open(loop);

@@ -15,15 +15,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica needs to talk to the others.
+ * The configuration of a replica's peer connections.
  *
- * @param incarnation drawn anew at every start of the process
- * @param configurationHash of all settings that the members must agree on; compared at handshake
- * @param settingsHash the same without the names of the members, compared instead where both sides
- *     tell it; empty: it is not known
- * @param members where each replica of the group listens, this one included
- * @param tls null for plain text
- * @param access whether a replica's certificate must name it
+ * @param incarnation a random ID generated on every process start
+ * @param configurationHash a hash of all settings that members must agree on, compared in the
+ *     handshake
+ * @param settingsHash the same hash without the member names, or empty if unknown. It is compared
+ *     instead if both sides send it.
+ * @param members the addresses of all members, including this replica
+ * @param tls the TLS files, or null for plaintext
+ * @param access the rules that determine whether a replica's certificate must name it
  */
 public record PeerConfig(
     GroupId group,
@@ -36,7 +37,7 @@ public record PeerConfig(
     Access access,
     Limits limits) {
 
-  /** Of a group whose members do not change. */
+  /** Creates a configuration for a group with static membership. */
   public PeerConfig(
       GroupId group,
       NodeId self,
@@ -48,7 +49,7 @@ public record PeerConfig(
     this(group, self, incarnation, configurationHash, "", members, tls, Access.open(), limits);
   }
 
-  /** Refuses a replica outside of its group. */
+  /** Checks that this replica is one of the members. */
   public PeerConfig {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     if (!members.containsKey(self)) {
@@ -58,15 +59,16 @@ public record PeerConfig(
   }
 
   /**
-   * Bounds in bytes and time.
+   * Size limits and timeouts.
    *
-   * @param queueBytesMax what may wait for one peer; a single larger message passes if it is alone
-   * @param frameBytesMax up to which messages travel together
-   * @param messageBytesMax largest frame accepted, and so the largest message
-   * @param backoffMin wait after the first failure to connect, doubled from then on
-   * @param backoffMax longest wait between two attempts to connect
-   * @param mismatchRetry wait after a handshake showed that the configurations do not fit
-   * @param handshakeTimeout how long a connection may take until it is of use
+   * @param queueBytesMax the send queue limit per peer; a larger message is accepted if the queue
+   *     is empty
+   * @param frameBytesMax the size up to which messages are batched into one frame
+   * @param messageBytesMax the maximum inbound frame size, which also limits messages
+   * @param backoffMin the initial reconnect delay, doubled after each failure
+   * @param backoffMax the maximum reconnect delay
+   * @param mismatchRetry the reconnect delay after a handshake found a configuration mismatch
+   * @param handshakeTimeout the time allowed to connect and complete the handshake
    */
   public record Limits(
       long queueBytesMax,
@@ -77,7 +79,7 @@ public record PeerConfig(
       Duration mismatchRetry,
       Duration handshakeTimeout) {
 
-    /** Fit for entries of up to 64 MiB and a group on one site. */
+    /** Defaults suitable for entries of up to 64 MiB and a group within one site. */
     public static final Limits DEFAULT =
         new Limits(
             64L << 20,
@@ -88,7 +90,7 @@ public record PeerConfig(
             Duration.ofSeconds(5),
             Duration.ofSeconds(3));
 
-    /** Refuses bounds that contradict each other. */
+    /** Validates the limits. */
     public Limits {
       if (frameBytesMax < 1 || messageBytesMax < frameBytesMax || queueBytesMax < 1) {
         throw new IllegalArgumentException(

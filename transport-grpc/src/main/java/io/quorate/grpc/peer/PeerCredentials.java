@@ -17,11 +17,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a peer's certificate belongs to a replica, if the access rules ask for that.
+ * Checks that a peer's certificate belongs to a replica, if the access rules require it.
  *
- * <p>A replica that lags may not know a new member yet. The peer's own claim proves nothing, since
- * every client has a certificate that names it. So the known members are asked. If none of them is
- * left, an operator can give the certificate the right to operate.
+ * <p>A lagging replica may not know a new member yet. The peer's own claim proves nothing, since
+ * every client also has a certificate that names it, so the known members are asked to confirm. If
+ * none of them remains, an operator can grant the certificate the {@code operate} right.
  */
 final class PeerCredentials {
   private static final CompletableFuture<Optional<ConnectionProblem>> VALID =
@@ -36,7 +36,7 @@ final class PeerCredentials {
     this.members = members;
   }
 
-  /** Returns what is wrong with the certificate; empty if the peer may connect with it. */
+  /** Returns the problem with the certificate, or empty if the peer may connect with it. */
   CompletableFuture<Optional<ConnectionProblem>> check(NodeId peer, CertificateNames names) {
     if (config.tls() == null || !config.access().rules().namedPeers()) {
       return VALID;

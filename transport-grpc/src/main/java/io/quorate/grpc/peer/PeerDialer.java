@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection to one peer: one attempt at a time, with growing waits between them. What
- * other groups have with the same process may go over the same connection. Rests while there is a
- * connection that the peer has made.
+ * Maintains the outbound connection to one peer, making one attempt at a time with backoff. Other
+ * groups may share the underlying connection to the same process. The dialer is idle while an
+ * inbound connection from the peer exists.
  */
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
@@ -51,10 +51,10 @@ final class PeerDialer {
   private @Nullable ScheduledFuture<?> retry;
 
   /**
-   * Prepares to dial.
+   * Creates a dialer.
    *
-   * @param first whether it is this side's business; if not, it is done when the other side did not
-   *     for a while, which may have an address at which this replica no longer is
+   * @param first whether this replica is the pair's primary dialer. If not, it dials only after
+   *     waiting for the peer, which may have an outdated address for this replica.
    */
   PeerDialer(
       PeerConfig config,
@@ -76,7 +76,7 @@ final class PeerDialer {
     backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
-  /** Begins, now or after some patience with the other side. */
+  /** Dials immediately if this is the primary dialer, and after a delay otherwise. */
   synchronized void start() {
     if (first) {
       dial();
@@ -85,14 +85,14 @@ final class PeerDialer {
     }
   }
 
-  /** Begins without patience: the peer is new, and may have given up to dial. */
+  /** Dials without delay. Used for a new peer, which may have stopped dialing. */
   void dialAtOnce() {
     dial();
   }
 
   /**
-   * Dials now instead of after the pause. Only the side that normally waits does so, or two
-   * replicas that refuse each other would dial without a pause.
+   * Dials now instead of after the retry delay. Only the secondary dialer does this. Otherwise two
+   * replicas that reject each other would redial in a tight loop.
    */
   synchronized void skipPause() {
     if (!first && retry != null && retry.cancel(false)) {
@@ -100,7 +100,7 @@ final class PeerDialer {
     }
   }
 
-  /** Longer than the other side needs for a whole attempt. */
+  /** Returns the secondary dialer's initial delay, which is longer than one attempt by the peer. */
   private long patienceNanos() {
     return config.limits().handshakeTimeout().toNanos() + mismatchRetryNanos();
   }
@@ -109,7 +109,7 @@ final class PeerDialer {
     return backoff.jittered(config.limits().mismatchRetry().toNanos());
   }
 
-  /** The connection that the peer had made is lost. */
+  /** Resumes dialing after the inbound connection is lost. */
   synchronized void resume() {
     if (resting) {
       resting = false;
@@ -118,7 +118,7 @@ final class PeerDialer {
   }
 
   private synchronized void dial() {
-    resting = true; // said before it looks, as the loss is told after it happened
+    resting = true; // set before the check, so that a concurrent disconnect is not missed
     if (closed || link.connected()) {
       return;
     }
@@ -137,19 +137,19 @@ final class PeerDialer {
     attempt.start();
   }
 
-  /** It did not come to a call. */
+  /** Handles an attempt that failed before the gRPC call started. */
   private void unready(int number, Status status) {
     boolean lasting = false;
     try {
       ConnectionProblem problem = ConnectionProblem.of(endpoint, status, config.tls());
       lasting = problem.lasting();
       link.failed(problem);
-    } finally { // nobody else would dial again
+    } finally { // always schedule the next attempt
       onEnd(number, lasting, 0);
     }
   }
 
-  /** Ends the connection, and all attempts to get a new one. */
+  /** Closes the connection and stops reconnecting. */
   void close() {
     Attempt last;
     synchronized (this) {
@@ -166,7 +166,7 @@ final class PeerDialer {
 
   private synchronized void onEnd(int number, boolean lasting, long lastedNanos) {
     if (number <= ended) {
-      return; // one that breaks at its start may tell it twice
+      return; // an attempt that fails while starting may report its end twice
     }
     ended = number;
     attempt = null;
@@ -177,7 +177,7 @@ final class PeerDialer {
     }
   }
 
-  /** One channel with one stream. Its callbacks come from one event loop, one at a time. */
+  /** One connection attempt and its stream. Its callbacks run serially on one event loop. */
   private final class Attempt extends ClientCall.Listener<PeerFrame> {
     private final int number;
     private final ManagedChannel channel;
@@ -244,7 +244,7 @@ final class PeerDialer {
       }
       failure = Handshake.check(config, peer, peers.addresses(), hello.hello());
       if (failure != null) {
-        // The other side has our handshake, and finds the same.
+        // The peer has our handshake and detects the same mismatch.
         stream.close(Status.CANCELLED.withDescription(failure.text()));
         return;
       }
@@ -268,8 +268,7 @@ final class PeerDialer {
         return;
       }
       if (!first && link.connected()) {
-        // The other side has dialled meanwhile, and on both sides its connection is the one to
-        // keep.
+        // The primary dialer has connected in the meantime, and both sides keep its connection.
         stream.close(Status.CANCELLED.withDescription("connected already"));
         return;
       }
@@ -308,7 +307,7 @@ final class PeerDialer {
         if (failure != null) {
           link.failed(failure);
         }
-      } finally { // nobody else would dial again
+      } finally { // always schedule the next attempt
         long lastedNanos = established ? System.nanoTime() - establishedNanos : 0;
         onEnd(number, failure != null && failure.lasting(), lastedNanos);
       }
@@ -316,7 +315,7 @@ final class PeerDialer {
 
     private ConnectionProblem problem(Status status) {
       return switch (status.getCode()) {
-        // The acceptor found what this side cannot see; see PeerAcceptor.
+        // The peer found a problem that this side cannot detect. See PeerAcceptor.
         case FAILED_PRECONDITION ->
             new ConnectionProblem(
                 Kind.OTHER_CONFIGURATION, peer + " refuses this node: " + status.getDescription());
@@ -335,7 +334,7 @@ final class PeerDialer {
     }
   }
 
-  /** The dialling side of a stream. */
+  /** The dialing side of a stream. */
   record CallWire(ClientCall<PeerFrame, PeerFrame> call) implements PeerStream.Wire {
     @Override
     public boolean isReady() {

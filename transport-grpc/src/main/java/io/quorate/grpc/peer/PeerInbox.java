@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decodes what arrives and hands it to the replica, on the event loop that received it. */
+/** Decodes inbound messages and delivers them to the replica on the receiving event loop. */
 final class PeerInbox {
   private static final Logger log = LoggerFactory.getLogger(PeerInbox.class);
 
@@ -41,17 +41,19 @@ final class PeerInbox {
     return listener != null;
   }
 
-  /** What to tell a peer first. */
+  /** Returns the replica state to send to a peer in the handshake. */
   Greeting greeting(NodeId to) {
     Listener known = listener;
     return known == null ? Greeting.NOTHING : known.greeting(to);
   }
 
   /**
-   * Lets the replica compare memories with a peer, which may take as long as its disk.
+   * Lets the replica check a peer's handshake state against its own. This runs on a separate thread
+   * because it may wait for the disk.
    *
    * @param dialed whether this replica opened the connection
-   * @param loop on which {@code then} gets to know why the two must not talk; null if they may
+   * @param loop the executor on which {@code then} receives the reason for a rejection, or null if
+   *     the peer is accepted
    */
   void meet(
       NodeId from,
@@ -71,7 +73,7 @@ final class PeerInbox {
         });
   }
 
-  /** A connection that was of use ended. */
+  /** Notifies the replica that an established connection has ended. */
   void parted(NodeId from) {
     Listener known = listener;
     if (known != null) {

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this replica has with one other: at most one connection of use, and what is wrong. */
+/**
+ * The connection state for one peer: at most one active stream, and the last connection problem.
+ */
 final class PeerLink {
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
@@ -37,7 +39,7 @@ final class PeerLink {
     return live != null;
   }
 
-  /** Returns true if there is a connection, and it leads to another process than this one. */
+  /** Returns true if the active connection is to a different incarnation of the peer. */
   synchronized boolean isConnectedToOtherThan(UUID incarnation) {
     return live != null && !incarnation.equals(liveIncarnation);
   }
@@ -62,7 +64,7 @@ final class PeerLink {
     stream.flush();
   }
 
-  /** A handshake succeeded: from now on this connection counts, and any older one ends. */
+  /** Makes a stream the active one after its handshake, and closes the previous one. */
   void established(PeerStream stream, UUID incarnation) {
     PeerStream older;
     synchronized (this) {
@@ -85,9 +87,9 @@ final class PeerLink {
   }
 
   /**
-   * A connection ended, whether it was of use or not.
+   * Handles the end of a stream, whether or not it was established.
    *
-   * @return whether it was the one that counts
+   * @return true if it was the active stream
    */
   synchronized boolean ended(PeerStream stream) {
     if (live != stream) {
@@ -98,7 +100,7 @@ final class PeerLink {
     return true;
   }
 
-  /** Keeps why there is no connection; told to people once for each reason. */
+  /** Records a connection problem, and logs it if its kind has changed. */
   void failed(ConnectionProblem why) {
     ConnectionProblem before;
     synchronized (this) {

@@ -15,37 +15,39 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a peer, from either side: takes messages from any thread, and hands them to
- * gRPC, which wants one caller at a time, while it is ready to take more. That is done by the event
- * loop of the connection, so that what several turns of a replica send may travel together.
+ * The sending half of an inbound or outbound peer connection. It accepts messages from any thread
+ * and writes them to gRPC serially, respecting flow control. Writes run on the connection's event
+ * loop, so that the output of several replica steps can be batched.
  *
- * <p>What waits is bounded in bytes. Beyond that the newest message is dropped: what the peer gets
- * is then a beginning of what was sent, which every protocol can use, and a stalled peer is not fed
- * from the middle when it wakes up.
+ * <p>The queue is bounded in bytes. When it is full, the newest message is dropped. A stalled peer
+ * then resumes with a prefix of the messages, which every protocol can use, rather than with a gap.
  *
- * <p>Messages that may overtake others do so here, and on the line as well if the peer offers a
- * fast lane: there they wait for no more than what the system has taken already.
+ * <p>Priority messages, which may overtake others, bypass the regular queue. If the peer supports a
+ * fast lane, they also overtake on the connection and wait only for data already in the socket
+ * buffer.
  */
 final class PeerStream {
-  /** How much gRPC may hold for a slow line before it is not ready for more. */
+  /** The number of bytes that gRPC may buffer before the stream is no longer ready. */
   static final int READY_BELOW_BYTES = 256 << 10;
 
-  /** More than this holds up what travels with it, or behind it. */
+  /**
+   * The amount of regular data above which it would delay priority messages sent with or after it.
+   */
   private static final int CROWD_BYTES = 64 << 10;
 
-  /** What may wait of messages that overtake others: they are small, and soon out of date. */
+  /** The queue limit for priority messages, which are small and quickly become stale. */
   private static final long QUICK_BYTES_MAX = 4L << 20;
 
-  /** The two kinds of gRPC calls, as far as they are needed; called by one thread at a time. */
+  /** The operations common to client and server calls. Called by one thread at a time. */
   interface Wire {
     boolean isReady();
 
     void write(PeerFrame frame);
 
-    /** Asks for one more frame. */
+    /** Requests the next inbound frame. */
     void request();
 
-    /** Ends the call, once. */
+    /** Closes the call. Called at most once. */
     void close(Status status);
   }
 
@@ -76,26 +78,26 @@ final class PeerStream {
     drain();
   }
 
-  /** Names the event loop of the connection; called when the handshake is over. */
+  /** Sets the connection's event loop. Called when the handshake completes. */
   void open(Executor eventLoop) {
     loop = eventLoop;
   }
 
-  /** Sends soon what was offered. */
+  /** Schedules the queued messages to be sent. */
   void flush() {
     writer.schedule(loop);
   }
 
-  /** Names the way for messages that overtake others; null if there is none any more. */
+  /** Sets the stream for priority messages, or clears it if {@code lane} is null. */
   void fastLane(@Nullable Wire lane) {
     fastLane = lane;
     drain();
   }
 
   /**
-   * Takes a message or drops it; nothing is sent before {@link #flush}.
+   * Queues or drops a message. Call {@link #flush} to send it.
    *
-   * @param overtakes whether it need not wait for those that were offered before
+   * @param overtakes whether the message may overtake earlier ones
    */
   void offer(WireMessage message, boolean overtakes) {
     long size = message.sizeBytes();
@@ -114,17 +116,16 @@ final class PeerStream {
     (overtakes ? quick : queue).add(message);
   }
 
-  /** Bytes that wait. */
   long queuedBytes() {
     return queuedBytes.get() + quickBytes.get();
   }
 
-  /** Asks for one more frame from the peer; on the stream's event loop only. */
+  /** Requests the next inbound frame. Must be called on the stream's event loop. */
   void request() {
     wire.request();
   }
 
-  /** Ends the connection; from any thread. */
+  /** Closes the connection. Thread-safe. */
   void close(Status status) {
     if (closing == null) {
       closing = status;
@@ -132,18 +133,18 @@ final class PeerStream {
     drain();
   }
 
-  /** The connection has ended; what waits is dropped. */
+  /** Drops the queued messages because the connection has ended. */
   void ended() {
     ended = true;
     drain();
   }
 
-  /** Sends what waits, as far as gRPC is ready for it; from any thread. */
+  /** Sends queued messages while gRPC is ready. Thread-safe. */
   void drain() {
     writer.drain();
   }
 
-  /** A stream that cannot be written to ends, and is made anew. */
+  /** Closes the stream after a write failure, which triggers a reconnect. */
   private void abort(Status status) {
     if (!closed) {
       closed = true;
@@ -186,7 +187,10 @@ final class PeerStream {
     }
   }
 
-  /** What may overtake goes first, and only with as much else as does not hold it up. */
+  /**
+   * Builds the next frame: priority messages first, then only as much regular data as will not
+   * delay them.
+   */
   private List<WireMessage> next() {
     List<WireMessage> messages = new ArrayList<>();
     long bytes = take(quick, quickBytes, limits.frameBytesMax(), messages);
@@ -196,7 +200,10 @@ final class PeerStream {
     return messages;
   }
 
-  /** Moves up to so many bytes; into an empty list at least one message. */
+  /**
+   * Moves up to {@code bytesMax} bytes of messages, but at least one message if {@code to} is
+   * empty.
+   */
   private static long take(
       Queue<WireMessage> from, AtomicLong waiting, long bytesMax, List<WireMessage> to) {
     long bytes = 0;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The other replicas that there are now, with what this one has with each. */
+/** The current set of peers, with the link and dialer for each. */
 final class Peers {
   private static final Logger log = LoggerFactory.getLogger(Peers.class);
 
@@ -31,7 +31,7 @@ final class Peers {
   private boolean started; // guarded by this
   private boolean closed; // guarded by this
 
-  /** Those whom the configuration names, until the replica says otherwise. */
+  /** Starts with the configured members, until the replica reports a different membership. */
   Peers(PeerConfig config, SharedChannels channels, PeerInbox inbox, TransportStats stats) {
     this.channels = channels;
     this.config = config;
@@ -63,7 +63,7 @@ final class Peers {
     dialAnnouncedMembers();
   }
 
-  /** Keeps connections with these, and with nobody else. */
+  /** Updates the membership, connecting to new members and disconnecting from removed ones. */
   synchronized void members(List<Member> members) {
     latest = List.copyOf(members);
     updateAddresses(members);
@@ -132,12 +132,12 @@ final class Peers {
     }
   }
 
-  /** What there is with a peer; null if it is not known. */
+  /** Returns the link to a peer, or null if the peer is unknown. */
   @Nullable PeerLink link(NodeId node) {
     return links.get(node);
   }
 
-  /** What there is with a peer that was let in although it was not known. */
+  /** Returns the link to an accepted peer, creating it if the peer was unknown. */
   PeerLink admit(NodeId node) {
     return links.computeIfAbsent(node, peer -> new PeerLink(peer, stats));
   }
@@ -146,12 +146,12 @@ final class Peers {
     return links;
   }
 
-  /** Where the members are, this replica included. */
+  /** Returns the addresses of all members, including this replica. */
   SortedMap<NodeId, Endpoint> addresses() {
     return addresses;
   }
 
-  /** The connection that a peer had made is lost. */
+  /** Resumes dialing a peer after its inbound connection is lost. */
   void lost(NodeId node) {
     PeerDialer dialer;
     synchronized (this) {
@@ -162,7 +162,10 @@ final class Peers {
     }
   }
 
-  /** A caller with this name was refused: finds out soon who answers at the member's address. */
+  /**
+   * Dials a member early after a caller with its name was rejected, to find out which process is at
+   * the member's address.
+   */
   void refused(NodeId node) {
     PeerDialer dialer;
     synchronized (this) {

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a transport has done since its start. Safe for several threads. */
+/** Cumulative counters of a transport. This class is thread-safe. */
 public final class TransportStats {
   final LongAdder messagesSent = new LongAdder();
   final LongAdder framesSent = new LongAdder();
@@ -20,17 +20,17 @@ public final class TransportStats {
   final LongAdder malformed = new LongAdder();
   final LongAdder connects = new LongAdder();
 
-  /** Messages dropped for whatever reason before they were sent. */
+  /** Returns the number of messages dropped before sending, for any reason. */
   public long dropped() {
     return droppedUnconnected.sum() + droppedFull.sum() + droppedTooLarge.sum();
   }
 
-  /** Handshakes that succeeded. */
+  /** Returns the number of successful handshakes. */
   public long connects() {
     return connects.sum();
   }
 
-  /** All counters by name. */
+  /** Returns all counters by name. */
   public SortedMap<String, Long> counters() {
     SortedMap<String, Long> counters = new TreeMap<>();
     counters.put("peer_messages_sent", messagesSent.sum());

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Messages between replicas: one stream for each pair, dialled by the one with the
- * smaller name.
+ * Internal: Messaging between replicas. Each pair shares one stream, normally dialed by the replica
+ * whose name sorts first.
  *
  * <p>Starting points: {@link io.quorate.grpc.peer.GrpcTransport}, {@link
  * io.quorate.grpc.peer.PeerConfig}.

@@ -4,7 +4,7 @@ package io.quorate.grpc.server;
 
 import org.jspecify.annotations.Nullable;
 
-/** The server cannot listen where it should; the message names the address and what to mend. */
+/** Thrown if the server cannot bind its address. The message gives the address and the fix. */
 public final class CannotListen extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -44,21 +44,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's stream: calls are read out of the frames straight into the replica's door, answers
- * are gathered into frames. The callbacks of the stream come from one event loop; answers come from
- * any thread.
+ * The server side of one client stream. It passes calls directly from the frames to the replica and
+ * batches responses into frames. Stream callbacks run on one event loop, while responses may come
+ * from any thread.
  *
- * <p>Memory is bounded by not reading: no further frame is asked for while too many calls are
- * unanswered or too many answers wait for the client to take them.
+ * <p>Back-pressure bounds memory use: no further frame is requested while too many calls are
+ * pending or too many responses are queued.
  */
 final class ClientConnection extends ServerCall.Listener<CallFrame> implements ReplySink {
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
   private static final int READY_BELOW_BYTES = 256 << 10;
 
-  /** Commands from this size on are counted in bytes, too. */
+  /** Commands of at least this size also count towards a byte limit. */
   private static final int LARGE_BYTES = 16 << 10;
 
-  /** Unanswered bytes of those beyond which no more is read: the replica would soon refuse it. */
+  /**
+   * Reading pauses when pending large commands exceed this size, because the replica would soon
+   * reject more.
+   */
   static final long LARGE_BYTES_MAX = 48L << 20;
 
   private final ServerConfig config;
@@ -100,12 +103,12 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     call.request(1);
   }
 
-  /** Sends what was answered, then ends the stream. */
+  /** Sends the queued responses and closes the stream. */
   void close() {
     refuseStream(Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
   }
 
-  /** Refuses further calls, and ends the stream once those that came before have answers. */
+  /** Rejects new calls and closes the stream once the pending ones have completed. */
   void drain() {
     draining = true;
     if (unanswered.get() == 0) {
@@ -141,7 +144,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void calls(Records records) {
-    unanswered.getAndIncrement(); // the frame counts, too: the stream must not end within it
+    unanswered.getAndIncrement(); // count the frame, so that draining cannot close mid-frame
     while (records.advance()) {
       if (records.what() == Records.What.GROUP) {
         sessionsOpenedIn = new GroupIdentity(records.first());
@@ -156,11 +159,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       }
     }
     door.flushHere();
-    pump.flush(); // what was refused here
+    pump.flush(); // sends the refusals generated above
     answered();
   }
 
-  /** Asks for the next frame, unless too much is unanswered or untaken. */
+  /**
+   * Requests the next frame, unless too many calls are pending or too many responses are queued.
+   */
   private void readOn() {
     if (paused.get()
         && unanswered.get() <= config.limits().callsMax()
@@ -188,7 +193,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       fail("a handshake that cannot be read: " + e.getMessage());
       return;
     }
-    // Sent in any case: the client tells both values when they differ.
+    // Reply even on a mismatch, so that the client can report both values.
     pump.greet(
         new CallFrame.Hello(
             ServerHello.newBuilder()
@@ -292,8 +297,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   /**
-   * Only leaders expire sessions, fire timers and say what came of effects; and a number that is no
-   * kind of command would stop the replica.
+   * Returns true if clients may submit this kind of command. Only the leader may expire sessions,
+   * fire timers and report effect outcomes, and an unknown kind would halt the replica.
    */
   private static boolean isForClients(int kind, Records record) {
     return kind >= CommandKind.SESSION.number() && kind < CommandKind.EXPIRE_SESSIONS.number()
@@ -402,8 +407,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   /**
-   * Answers questions for events. These may wait for long, so they do not count as unanswered: an
-   * end in good order does not wait for them, since whoever watches asks another replica.
+   * Sends responses to watch requests. These are long polls, so they do not count as pending calls.
+   * A graceful shutdown does not wait for them, because watchers fail over to another replica.
    */
   private final class EventReplies implements ReplySink {
     @Override

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the streams of clients while there is a replica to serve them. */
+/** Accepts client streams while the replica is available. */
 final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private final ServerConfig config;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
@@ -34,12 +34,12 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     this.members = config::members;
   }
 
-  /** Says who knows where the members are. */
+  /** Sets the source of member addresses. */
   void introduce(Supplier<SortedMap<NodeId, Endpoint>> to) {
     members = to;
   }
 
-  /** Where the members are, to tell clients. */
+  /** Returns the member addresses to advertise to clients. */
   SortedMap<NodeId, Endpoint> members() {
     return members.get();
   }
@@ -52,12 +52,12 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     return door;
   }
 
-  /** Whether new clients are let in. */
+  /** Returns true if new clients are accepted. */
   boolean isOpen() {
     return !closed && door != null;
   }
 
-  /** Turns new clients away, and ends the streams of the others once they have their answers. */
+  /** Rejects new clients and closes each existing stream once its pending calls have completed. */
   CompletableFuture<Void> drain() {
     closed = true;
     connections.forEach(ClientConnection::drain);
@@ -65,7 +65,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     return drained.copy();
   }
 
-  /** Turns new clients away, and ends the streams of the others. */
+  /** Rejects new clients and closes the existing streams. */
   void close() {
     closed = true;
     connections.forEach(ClientConnection::close);
@@ -99,7 +99,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             });
     connections.add(connection);
     if (closed) {
-      connection.drain(); // closing did not see it
+      connection.drain(); // a concurrent shutdown may have missed this connection
     }
     connection.start();
     return connection;

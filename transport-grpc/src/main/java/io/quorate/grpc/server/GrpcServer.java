@@ -21,14 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port of one node, for other replicas, clients and operators alike.
+ * A node's server, which serves peers, clients and operators on one port.
  *
- * <p>It listens from {@link #bind} on; who comes before {@link #servePeers} and {@link
- * #serveClients} is told to try again. To end in good order, {@link #drainClients} first, then
- * close the replica, which answers what is left, then close this.
+ * <p>It starts listening in {@link #bind}. Peers that connect before {@link #servePeers}, and
+ * clients that connect before {@link #serveClients}, are rejected and must retry. To shut down
+ * gracefully, call {@link #drainClients}, then close the replica, which completes the remaining
+ * calls, and then close this server.
  */
 public final class GrpcServer implements AutoCloseable {
-  /** How soon renewed certificates and changed rights are used. */
+  /** The interval at which certificates and access rules are reloaded. */
   private static final Duration LOOK = Duration.ofSeconds(10);
 
   private final ServerConfig config;
@@ -59,58 +60,58 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Begins to listen. Servers of several groups in this process may have the same address.
+   * Starts listening. Servers of different groups in this process may share an address.
    *
-   * @throws CannotListen the address is in use, or is none of this machine
-   * @throws IllegalArgumentException the TLS files cannot be read
+   * @throws CannotListen if the address is in use or is not local
+   * @throws IllegalArgumentException if the TLS files cannot be read
    */
   public static GrpcServer bind(ServerConfig config) {
     return bind(config, LOOK);
   }
 
-  /** As {@link #bind(ServerConfig)}, with a look at files every so often. */
+  /** Like {@link #bind(ServerConfig)}, with a custom reload interval. */
   static GrpcServer bind(ServerConfig config, Duration every) {
     return new GrpcServer(config, every);
   }
 
-  /** The port, also if any free one was asked for. */
+  /** Returns the bound port, which the system chooses if the configured port is 0. */
   public int port() {
     return endpoint().port();
   }
 
-  /** Where it listens. */
+  /** Returns the bound address. */
   public Endpoint endpoint() {
     return endpoint;
   }
 
-  /** Connections with other processes, for all groups behind this port. */
+  /** Returns the outbound connection pool shared by all groups on this port. */
   public SharedChannels channels() {
     return port.channels();
   }
 
-  /** Lets other replicas in. Called once. */
+  /** Starts accepting peer connections. Call this only once. */
   public void servePeers(GrpcTransport to) {
     transport = to;
     services.add(to.service());
     clients.introduce(to::addresses);
   }
 
-  /** Lets clients in. Called once. */
+  /** Starts accepting client connections. Call this only once. */
   public void serveClients(ReplicaDoor door) {
     clients.open(door);
   }
 
   /**
-   * Turns new clients and new calls away, and ends the streams of clients once all earlier calls
-   * are answered; operators are still served. Returns at once.
+   * Rejects new clients and calls, and closes each client stream once its pending calls have
+   * completed. Status requests are still served. Does not block.
    *
-   * @return completes when no client is left
+   * @return a future that completes when all client streams are closed
    */
   public CompletableFuture<Void> drainClients() {
     return clients.drain();
   }
 
-  /** The report, with what the network has to add to it. */
+  /** Adds the transport's counters and health to a report. */
   private ReplicaReport complete(ReplicaReport report) {
     GrpcTransport peers = transport;
     ServerTls shown = port.tls();
@@ -146,8 +147,8 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Ends all connections of the group, and frees the port unless others have it, too; returns when
-   * that is done, within a second or so.
+   * Closes the group's client connections and releases the port, unless other groups share it.
+   * Blocks for up to about one second.
    */
   @Override
   public void close() {

@@ -10,7 +10,7 @@ import io.quorate.grpc.proto.health.HealthCheckResponse;
 import io.quorate.grpc.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.grpc.proto.health.HealthGrpc;
 
-/** Answers probes that speak gRPC: whether a client would be served now. */
+/** Implements gRPC health checks, reporting whether the replica can currently serve clients. */
 final class HealthService extends HealthGrpc.HealthImplBase {
   private final ClientService clients;
 

@@ -6,7 +6,7 @@ import io.quorate.grpc.EventLoops;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 
-/** Looks for what was renewed in files, every so often and not on an event loop, until closed. */
+/** Periodically runs a file reload task, off the event loops, until closed. */
 final class Lookout implements AutoCloseable {
   private final Runnable look;
   private final Duration every;

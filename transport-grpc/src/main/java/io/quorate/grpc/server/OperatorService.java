@@ -16,16 +16,16 @@ import io.quorate.grpc.proto.StatusReply;
 import io.quorate.grpc.proto.StatusRequest;
 import java.util.function.UnaryOperator;
 
-/** Answers operators. */
+/** Serves status and membership requests. */
 final class OperatorService extends ReplicaGrpc.ReplicaImplBase {
   private final ServerConfig config;
   private final ClientService clients;
   private final UnaryOperator<ReplicaReport> completed;
 
   /**
-   * Answers for one replica.
+   * Creates the service for one replica.
    *
-   * @param completed adds to a report what the network knows
+   * @param completed adds transport information to a report
    */
   OperatorService(
       ServerConfig config, ClientService clients, UnaryOperator<ReplicaReport> completed) {

@@ -31,16 +31,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of this process. Replicas of several groups whose configurations give them the same
- * address share it, and the connections behind it; a call says in its header which group it is for.
- * One that does not say gets the first by name.
+ * A listening port. Replicas of different groups that are configured with the same address share
+ * the port and its connections. Calls are routed by their group header, and a call without one goes
+ * to the first group by name.
  */
 final class Port {
   private static final int KEEP_ALIVE_SECONDS = 2;
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
   private static final long CLOSE_GRACE_MILLIS = 500;
 
-  /** The ports of this process that others may join; guarded by itself. */
+  /** The open ports of this process, which other groups may join. Guarded by itself. */
   private static final Map<Endpoint, Port> OPEN = new HashMap<>();
 
   private final Endpoint listen;
@@ -65,10 +65,10 @@ final class Port {
   }
 
   /**
-   * Takes the port for a group, or joins those who have it.
+   * Binds the port for a group, or joins it if another group has already bound it.
    *
-   * @throws CannotListen the address is in use, or is none of this machine
-   * @throws IllegalArgumentException the TLS files cannot be read
+   * @throws CannotListen if the address is in use or is not local
+   * @throws IllegalArgumentException if the TLS files cannot be read
    */
   static Port open(ServerConfig config, Services services, Duration tlsLook) {
     synchronized (OPEN) {
@@ -100,7 +100,10 @@ final class Port {
     groups.put(config.group().value(), services);
   }
 
-  /** Takes a group off the port, and frees that with the last one; blocks for a second or so. */
+  /**
+   * Removes a group, and releases the port if it was the last one. Blocks for up to about one
+   * second.
+   */
   void leave(GroupId group) {
     synchronized (OPEN) {
       groups.remove(group.value());
@@ -125,17 +128,17 @@ final class Port {
     }
   }
 
-  /** Where it is, also if any free one was asked for. */
+  /** Returns the bound address, with the actual port if the configured one is 0. */
   Endpoint endpoint() {
     return new Endpoint(listen.host(), server.getPort());
   }
 
-  /** What is shown to those who connect; null for plain text. */
+  /** Returns the server's TLS context, or null for plaintext. */
   @Nullable ServerTls tls() {
     return tls;
   }
 
-  /** Connections that the groups behind this port share. */
+  /** Returns the outbound connection pool shared by all groups on this port. */
   SharedChannels channels() {
     return channels;
   }
@@ -204,12 +207,12 @@ final class Port {
       deepest = deepest.getCause();
     }
     String text = String.valueOf(deepest.getMessage());
-    // Native sockets tell the system call, too, which helps nobody.
+    // Strip the name of the system call, which native sockets add to the message.
     int failed = text.indexOf("failed: ");
     return failed < 0 ? text : text.substring(failed + "failed: ".length());
   }
 
-  /** Hands each call to the group that its header names. */
+  /** Routes each call to the group named in its header. */
   private static final class Router extends HandlerRegistry {
     private final ConcurrentSkipListMap<String, Services> groups;
 
@@ -229,7 +232,10 @@ final class Port {
       return null;
     }
 
-    /** All groups offer the same methods, so that any one's tells how to read a call. */
+    /**
+     * Wraps a method with routing. All groups have the same methods, so any group's descriptor
+     * works.
+     */
     private <Q, R> ServerMethodDefinition<Q, R> routed(
         String name, ServerMethodDefinition<Q, R> any) {
       return ServerMethodDefinition.create(
@@ -242,12 +248,12 @@ final class Port {
           });
     }
 
-    @SuppressWarnings("unchecked") // of the same name, and so of the same types
+    @SuppressWarnings("unchecked") // methods with the same name have the same types
     private <Q, R> @Nullable ServerMethodDefinition<Q, R> wanted(
         String name, ServerMethodDefinition<Q, R> any, Metadata headers) {
       String group = GroupHeader.read(headers);
       Services services = group == null ? null : groups.get(group);
-      // Who wants a group that is not here is told so by the handshake of any other.
+      // For an unknown group, any other group's handshake reports the mismatch.
       return services == null ? any : (ServerMethodDefinition<Q, R>) services.method(name);
     }
 

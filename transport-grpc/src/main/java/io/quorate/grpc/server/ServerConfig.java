@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's server needs.
+ * The configuration of a node's server.
  *
- * @param listen address to listen on; port 0 takes any free one
- * @param members where all replicas of the group listen, told to clients
- * @param tls null for plain text
- * @param access who may do what
+ * @param listen the address to bind; port 0 selects an ephemeral port
+ * @param members the member addresses to advertise to clients
+ * @param tls the TLS files, or null for plaintext
+ * @param access the access rules
  */
 public record ServerConfig(
     GroupId group,
@@ -29,7 +29,7 @@ public record ServerConfig(
     Access access,
     Limits limits) {
 
-  /** Whoever reaches the port may do everything. */
+  /** Creates a configuration without access control. */
   public ServerConfig(
       GroupId group,
       NodeId self,
@@ -40,19 +40,20 @@ public record ServerConfig(
     this(group, self, listen, members, tls, Access.open(), limits);
   }
 
-  /** Keeps the members from being changed later. */
+  /** Makes an immutable copy of the members. */
   public ServerConfig {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
   }
 
   /**
-   * Bounds in bytes and calls.
+   * The server's size and concurrency limits.
    *
-   * @param messageBytesMax largest frame accepted, of peers and clients
-   * @param commandBytesMax told to clients; 0 if unknown. The replica itself refuses larger ones
-   * @param callsMax unanswered calls of one connection beyond which no more are read from it
-   * @param repliesBytesMax answers waiting for one client beyond which no more calls are read
-   * @param frameBytes size from which answers are sent without a flush
+   * @param messageBytesMax the maximum size of a frame from a peer or client
+   * @param commandBytesMax the command size limit advertised to clients, or 0 if unknown. The
+   *     replica enforces it.
+   * @param callsMax the number of pending calls above which a connection stops reading
+   * @param repliesBytesMax the size of queued responses above which a connection stops reading
+   * @param frameBytes the frame size at which responses are sent without a flush
    */
   public record Limits(
       int messageBytesMax,
@@ -61,10 +62,10 @@ public record ServerConfig(
       long repliesBytesMax,
       int frameBytes) {
 
-    /** Fit for clients with many commands in flight. */
+    /** Defaults suitable for clients with many commands in flight. */
     public static final Limits DEFAULT = new Limits(80 << 20, 0, 1 << 17, 16L << 20, 64 << 10);
 
-    /** Refuses bounds that allow nothing. */
+    /** Validates the limits. */
     public Limits {
       if (messageBytesMax < 1 || callsMax < 1 || repliesBytesMax < 1 || frameBytes < 1) {
         throw new IllegalArgumentException("the limits of a server must be positive");

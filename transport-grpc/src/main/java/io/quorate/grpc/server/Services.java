@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What one group offers at its port, which listens already; more may be added at any time. */
+/** The gRPC services of one group. Services may be added while the port is listening. */
 final class Services {
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
 
-  /** Offers a service, in place of one of the same name. */
+  /** Registers a service, replacing any methods with the same names. */
   void add(ServerServiceDefinition service) {
     for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
       methods.put(method.getMethodDescriptor().getFullMethodName(), method);
@@ -24,7 +24,7 @@ final class Services {
     add(service.bindService());
   }
 
-  /** How a method is served; null if it is not, or not yet. */
+  /** Returns a method's definition, or null if it is not registered. */
   @Nullable ServerMethodDefinition<?, ?> method(String name) {
     return methods.get(name);
   }

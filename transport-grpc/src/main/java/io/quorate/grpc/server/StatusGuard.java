@@ -12,8 +12,9 @@ import io.quorate.grpc.codec.RefusalTable;
 import io.quorate.grpc.proto.ReplicaGrpc;
 
 /**
- * Tells only readers how the replica is. Where the members are everybody is told: clients must find
- * them before they can show who they are, and a replica that waits to join has no name here yet.
+ * Requires the read right for status requests. Member discovery is open to all callers, because
+ * clients must find the members before they can authenticate, and a joining replica is not yet
+ * known here.
  */
 final class StatusGuard implements ServerInterceptor {
   private final ServerConfig config;

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The one port of a node: other replicas, clients and operators come in here.
+ * Internal: A node's server, which serves peers, clients and operators on one port.
  *
  * <p>Starting point: {@link io.quorate.grpc.server.GrpcServer}.
  */
