@@ -47,10 +47,10 @@ import picocli.CommandLine.IVersionProvider;
     })
 public final class Main extends CommandGroup {
 
-  /** Runs one command and ends the process with its exit code. */
+  /** Runs one command and exits with its status. */
   public static void main(String[] args) {
     LogManager.getLogManager()
-        .reset(); // libraries that log by themselves do not write to the screen
+        .reset(); // keeps libraries that use java.util.logging off the console
     if (args.length > 0 && args[0].equals("serve")) {
       DroppingStream.install();
     }

@@ -3,8 +3,9 @@
 /**
  * Internal: The {@code quorate} commands.
  *
- * <p>Starting point: {@link io.quorate.cli.Main}. Exit codes: 0 fine, 1 ran and failed, 2 wrong use
- * or configuration; each failure is one sentence on the error stream.
+ * <p>Starting point: {@link io.quorate.cli.Main}. The exit status is 0 for success, 1 if the
+ * command failed, and 2 for invalid usage or configuration. Each failure prints a short message to
+ * standard error.
  */
 @NullMarked
 package io.quorate.cli;

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate admin}: what operators ask of a running group, or of its files. */
+/** {@code quorate admin}: operator commands for a running group or its files. */
 @Command(
     name = "admin",
     description =

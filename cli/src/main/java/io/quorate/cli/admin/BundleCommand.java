@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate admin bundle}. */
+/** {@code quorate admin bundle}: collects diagnostics in a zip file. */
 @Command(
     name = "bundle",
     description = "Collects in one zip file what is needed to help with a group.",
@@ -142,7 +142,7 @@ final class BundleCommand extends Subcommand {
     }
     Path ofGroup = settings.dataDirectory().getParent();
     if (ofGroup == null || !Files.isDirectory(ofGroup)) {
-      return; // the replicas are elsewhere
+      return; // the replicas run on other machines
     }
     List<Path> folders;
     try (Stream<Path> found = Files.list(ofGroup)) {

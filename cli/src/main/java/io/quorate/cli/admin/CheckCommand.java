@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate admin check}. */
+/** {@code quorate admin check}: checks disks, network and clocks against the group's settings. */
 @Command(
     name = "check",
     description = "Says whether a running group is fast enough for its settings, and why not.",
@@ -58,7 +58,7 @@ final class CheckCommand extends Subcommand {
           if (answer.report() == null) {
             findings.add(new Finding(node, "health", Result.BAD, answer.failure()));
           } else {
-            sights.put(node, look(client, node, group.patience())); // again: now it is connected
+            sights.put(node, look(client, node, group.patience())); // ask again, now connected
           }
         } catch (CompletionException e) {
           String why = Failures.sentence(Failures.unwrap(e));
@@ -86,7 +86,7 @@ final class CheckCommand extends Subcommand {
     return good ? 0 : 1;
   }
 
-  /** The shortest wait for a silent leader, as the file has it. */
+  /** Returns the configured minimum election timeout, or view change timeout for VSR. */
   private static Duration timeout(QuorateConfig settings) {
     return ConfigDocument.parse(settings.effective())
         .section("quorate." + settings.backend())

@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate admin effects}: what a group has to do in the world outside, and did not yet. */
+/** {@code quorate admin effects}: inspects and manages a group's pending side effects. */
 @Command(
     name = "effects",
     description = "Shows effects that are not done; has dead letters tried again, or drops them.",

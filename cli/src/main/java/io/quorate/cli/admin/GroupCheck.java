@@ -16,20 +16,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Whether replicas are fast enough for their settings, judged by what they say of themselves. */
+/**
+ * Evaluates status reports to determine whether the replicas are fast enough for their settings.
+ */
 final class GroupCheck {
   private static final Duration UNSTEADY_FOR = Duration.ofMinutes(10);
   private static final int LEADERS_LOST_MAX = 2;
   private static final long CLOCK_MILLIS_MAX = 500;
   private static final long CONSENSUS_TIME_MILLIS_MAX = 1_000;
 
-  /** The first signs of life are those of processes that have just started, and come late. */
+  /** The warm-up period. Heartbeats are often late just after a process starts. */
   private static final Duration WARM_AFTER = Duration.ofMinutes(1);
 
-  /** An election writes to disk, asks, and has the others write, too: it wants all of that. */
+  /** An election timeout must cover the candidate's sync, a round trip and the voters' syncs. */
   private static final int SYNCS_IN_A_TIMEOUT = 3;
 
-  /** As replicas describe it ({@code core.quorum.AdaptiveTimeout}). */
+  /** Matches the status text produced by {@code core.quorum.AdaptiveTimeout}. */
   private static final Pattern PATIENCE =
       Pattern.compile("(\\d+) to (\\d+) ms of silence(: signs of life came up to (\\d+) ms late)?");
 
@@ -39,14 +41,14 @@ final class GroupCheck {
     BAD
   }
 
-  /** What was found out about one part of a replica, in a sentence. */
+  /** The result of one check on one replica, with an explanation. */
   record Finding(NodeId node, String part, Result result, String why) {}
 
   /**
-   * What a replica said.
+   * A timestamped status report.
    *
-   * @param wallMillis time of day here when it said so
-   * @param withinMillis how far that may be off
+   * @param wallMillis the estimated local wall-clock time at which the report was created
+   * @param withinMillis the maximum error of that estimate
    */
   record Sight(ReplicaReport report, long wallMillis, long withinMillis) {
 
@@ -60,7 +62,7 @@ final class GroupCheck {
     }
   }
 
-  /** How long a replica waits for a silent leader. */
+  /** A replica's current election timeout range and its observed heartbeat delay. */
   private record Wait(long minMillis, long maxMillis, long lateMillis) {
 
     static @Nullable Wait of(ReplicaReport report) {
@@ -87,10 +89,10 @@ final class GroupCheck {
   }
 
   /**
-   * Judges all replicas that answered.
+   * Checks all replicas that responded.
    *
-   * @param timeout the shortest wait for a silent leader that is set; null: what replicas say, who
-   *     wait longer where signs of life come late
+   * @param timeout the configured minimum election timeout, or null to use each replica's reported
+   *     timeout, which grows when heartbeats are late
    */
   static List<Finding> of(
       SortedMap<NodeId, Sight> sights, @Nullable NodeId leader, @Nullable Duration timeout) {

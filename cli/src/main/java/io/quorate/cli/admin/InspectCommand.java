@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate admin inspect}. */
+/** {@code quorate admin inspect}: verifies a stopped replica's files or a group's bucket. */
 @Command(
     name = "inspect",
     description = "Describes and verifies the files of a replica that does not run, or a bucket.",

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The members of a group as its leader sees them. */
 record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoint> addresses) {
-  /** A replica from which the leader has heard nothing for so long may be dead. */
+  /** A replica that has not responded to the leader for this long is presumed dead. */
   private static final long SILENT_NANOS = 2_000_000_000;
 
-  /** Asks the leader; fails in one sentence if there is none. */
+  /** Fetches the leader's view, and fails the command if there is no leader. */
   static LeaderView of(QuorateClient client, Duration timeout) {
     LeaderView picture = look(client, timeout);
     if (picture == null) {
@@ -37,7 +37,7 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
     return picture;
   }
 
-  /** Asks the leader; null if there is none at the moment. */
+  /** Fetches the leader's view, or returns null if there is no leader. */
   static @Nullable LeaderView look(QuorateClient client, Duration timeout) {
     ReplicaReport leader =
         ReplicaResponse.leader(ReplicaResponse.ofAll(client, GroupOptions.patience(timeout)));
@@ -84,7 +84,7 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
     return node.equals(leader()) || (peer != null && peer.silentNanos() < SILENT_NANOS);
   }
 
-  /** How many entries of the log a member lacks. */
+  /** Returns the number of log entries by which a member lags, or "?" if unknown. */
   String behind(NodeId node) {
     ReplicaStatus.Peer peer = peer(node);
     if (node.equals(leader())) {
@@ -95,7 +95,7 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
         : Long.toString(Math.max(0, report.protocol().lastSlot() - peer.matchSlot()));
   }
 
-  /** Whether replicas come and go by being started and stopped. */
+  /** Returns true if replicas join and leave simply by starting and stopping, as with S3. */
   boolean isOpen() {
     return report.backend().equals("s3");
   }
@@ -109,12 +109,12 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
         : "members since log entry " + view.slot();
   }
 
-  /** Which voters could fail now, one of them, without stopping the group. */
+  /** Returns the live voters whose individual failure the group would currently survive. */
   List<NodeId> expendable() {
     List<NodeId> may = new ArrayList<>();
     for (NodeId node : configuration().voters()) {
       if (!isAlive(node)) {
-        continue; // it has failed
+        continue; // already down
       }
       boolean others =
           isOpen()

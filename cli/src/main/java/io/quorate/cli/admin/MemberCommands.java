@@ -78,7 +78,7 @@ final class MemberCommands {
     }
   }
 
-  /** What all changes have in common. */
+  /** The base class of the membership change commands. */
   abstract static class Change extends Subcommand {
     @Mixin private GroupOptions group;
 

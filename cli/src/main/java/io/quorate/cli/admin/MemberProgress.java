@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine;
 
-/** One change of the members, from the request until the group has made it whole. */
+/** Requests a membership change and tracks it until it completes. */
 final class MemberProgress {
   private static final long LOOK_MILLIS = 100;
 
@@ -44,7 +44,7 @@ final class MemberProgress {
     this.err = commandLine.getErr();
   }
 
-  /** Says what would happen; 1 if it would be refused. */
+  /** Prints the result of a dry run. Fails the command if the change would be rejected. */
   int wouldDo(boolean forced) {
     LeaderView picture = LeaderView.of(client, timeout);
     if (picture.isOpen()) {
@@ -76,7 +76,10 @@ final class MemberProgress {
     return 0;
   }
 
-  /** Founders' addresses are in no log, so their leader cannot tell. */
+  /**
+   * Checks for address conflicts. The leader cannot, because the initial members' addresses are not
+   * in the log.
+   */
   private void requireFreeAddress(LeaderView picture) {
     List<Member> members =
         picture.members().stream()
@@ -88,7 +91,7 @@ final class MemberProgress {
     }
   }
 
-  /** Asks for the change, and follows it as long as anything moves. */
+  /** Requests the change and waits until it completes or makes no progress within the timeout. */
   int run(boolean forced, boolean json) throws InterruptedException {
     long patienceNanos = timeout.toNanos();
     long movedNanos = System.nanoTime();
@@ -138,9 +141,9 @@ final class MemberProgress {
   }
 
   /**
-   * Whether the group has heard the request; a leader that cannot do it yet is asked again, and so
-   * is the next one, if nobody knows what became of it. Then a refusal may well mean that it was
-   * heard the first time.
+   * Sends the request and returns true if it was accepted. Returns false if it should be retried
+   * because the leader changed or is busy, or because the outcome is unknown. After an unknown
+   * outcome, a rejection counts as acceptance, since the earlier attempt may have succeeded.
    */
   private boolean ask(LeaderView picture, boolean forced) {
     Configuration from = picture.configuration();

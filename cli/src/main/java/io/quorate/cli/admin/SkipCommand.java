@@ -68,7 +68,10 @@ final class SkipCommand extends Subcommand {
     return 0;
   }
 
-  /** One match is enough, since another log may have an uncommitted command at the same index. */
+  /**
+   * Prints the command to skip. A match in one log is enough, since another log may have an
+   * uncommitted command at the same index.
+   */
   private void showCommand(CommandId id, PrintWriter out) {
     List<String> problems = new ArrayList<>();
     List<LoggedCommand> found = StoredCommands.find(config, id.index(), problems::add);

@@ -9,9 +9,12 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** The progress of a comparison: one line that is written over, or a line a phase in a log file. */
+/**
+ * Prints the progress of a comparison. Updates overwrite one line on a terminal, and are separate
+ * lines otherwise.
+ */
 final class CompareProgress implements Comparison.Progress {
-  /** What a run takes beside its load: start, recovery, check, stop. As seen on two cores. */
+  /** The time per run for startup, recovery, checking and shutdown, as measured on two cores. */
   private static final long OVERHEAD_SECONDS = 5;
 
   private final PrintWriter err;
@@ -29,7 +32,7 @@ final class CompareProgress implements Comparison.Progress {
     this.sweep = sweep;
   }
 
-  /** Says what is going to happen, and how long it will take. */
+  /** Prints the plan and its estimated duration. */
   void announce() {
     CompareOptions first = sweep.points().get(0).options();
     err.printf(
@@ -70,7 +73,7 @@ final class CompareProgress implements Comparison.Progress {
     run++;
     struck = false;
     long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
-    // By what the runs took so far, once there are any.
+    // After the first run, extrapolate from the time taken so far.
     long left =
         run == 1 ? plannedSeconds() : passed * (sweep.runs() - run + 1) / Math.max(1, run - 1);
     clear();

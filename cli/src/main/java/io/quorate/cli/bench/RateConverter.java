@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Calls a second on the command line: {@code 200}, {@code 200/s}. */
+/** Parses a rate in calls per second, such as {@code 200} or {@code 200/s}. */
 final class RateConverter implements ITypeConverter<Integer> {
   private static final Pattern PER_SECOND =
       Pattern.compile("\\s*/\\s*(s|sec|second)$", Pattern.CASE_INSENSITIVE);

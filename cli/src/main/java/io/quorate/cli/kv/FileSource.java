@@ -19,10 +19,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values in a file: JSON objects, or a table with a header.
+ * Reads keys and values from a file of JSON objects or from a table with a header.
  *
- * @param file is read as often as it is opened
- * @param form how it is read
+ * @param file the file, which is read again each time the source is opened
+ * @param form the parsing options
  * @param id see {@link LoadSource#id}
  * @param count see {@link LoadSource#count}
  * @param largest see {@link LoadSource#largest}
@@ -31,19 +31,19 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
     implements LoadSource {
   private static final int LOOK_AHEAD = 1 << 16;
 
-  /** As long as the name of a load. */
+  /** A placeholder for the load's ID, used to estimate command sizes before the ID is known. */
   private static final String ID = "0".repeat(32);
 
   /**
-   * What a file does not say itself.
+   * Options for parsing a file.
    *
-   * @param name how messages call it
-   * @param encoding of a file without a byte-order mark; null: UTF-8
-   * @param ignored names of fields and columns that are not wanted
+   * @param name the file's name in error messages
+   * @param encoding the encoding if the file has no byte-order mark, or null for UTF-8
+   * @param ignored the fields or columns to skip
    */
   record Form(String name, @Nullable Charset encoding, Set<String> ignored) {}
 
-  /** An item that cannot be loaded as it is; {@link #getMessage} begins with the line. */
+  /** Thrown for an invalid item. {@link #getMessage} starts with the line number. */
   static final class WrongItem extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -52,19 +52,20 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
     }
   }
 
-  /** Reads items that know their lines. */
+  /** An item reader that tracks line numbers. */
   interface Items extends Lines {
-    /** Line in which the last item begins. */
+    /** Returns the line on which the last item read starts. */
     long line();
 
-    /** Whether each item has a line of its own, as all had to in earlier releases. */
+    /** Returns true if no two items share a line, which earlier releases required. */
     boolean eachOnItsLine();
   }
 
   /**
-   * Reads the whole file once: checks every item, counts, and names the load by its content.
+   * Reads the whole file to validate and count its items and to derive the load's ID from its
+   * content.
    *
-   * @throws CommandFailure the file cannot be read, or something in it could not be loaded as it is
+   * @throws CommandFailure if the file cannot be read or contains an invalid item
    */
   static FileSource check(Path file, Form form) {
     try {
@@ -82,7 +83,8 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
       } catch (WrongItem e) {
         throw CommandFailure.wrongUse(form.name + ", " + e.getMessage());
       }
-      // Where an earlier release counted lines, it must not be asked how many items it had.
+      // Earlier releases recorded progress in lines. If items share a line, use a different ID, so
+      // that such a line count is not mistaken for an item count.
       String id =
           HexFormat.of().formatHex(sha256.digest(), 0, 16) + (eachOnItsLine ? "" : " items");
       return new FileSource(file, form, id, count, largest);
@@ -115,7 +117,7 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
     };
   }
 
-  /** JSON begins with a brace or a bracket, and no header does. */
+  /** Detects the format: JSON starts with a brace or a bracket, and a table header does not. */
   private static Items items(InputStream in, Form form) throws IOException {
     BufferedReader text =
         new BufferedReader(

@@ -21,13 +21,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects with a key and a value, one after the other or in one array. A value that is no text is
- * its JSON text: numbers have the digits that they have in the file.
+ * Reads JSON objects with a key and a value, either concatenated or in an array. A non-string value
+ * is stored as its JSON text, and numbers keep their exact digits.
  */
 final class JsonItems implements Items {
   private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"b\"}";
 
-  /** What {@code kv scan --json} prints beside key and value. */
+  /** An extra field in the output of {@code kv scan --json}, which is ignored on load. */
   private static final String REVISION = "revision";
 
   private static final JsonFactory JSON =
@@ -147,7 +147,9 @@ final class JsonItems implements Items {
     return text.toString();
   }
 
-  /** Half a letter, as from a text that was cut, cannot be stored: it would become another one. */
+  /**
+   * Rejects unpaired surrogates, as found in truncated text, because encoding would replace them.
+   */
   private String whole(String text) {
     for (int i = 0; i < text.length(); i++) {
       char letter = text.charAt(i);

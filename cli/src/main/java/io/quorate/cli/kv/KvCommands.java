@@ -161,7 +161,7 @@ public final class KvCommands extends CommandGroup {
     @ArgGroup(multiplicity = "1")
     private @Nullable Expected expected;
 
-    /** One of the two. */
+    /** Mutually exclusive options for the expected value. */
     static final class Expected {
       @Option(
           names = "--expect",
@@ -294,7 +294,7 @@ public final class KvCommands extends CommandGroup {
     private long left;
     private boolean tells = true;
 
-    /** How long to wait for an event before the store is asked whether it has news. */
+    /** How long to wait for an event before polling the store for changes. */
     private Duration patience = QUIET_MAX;
 
     @Override
@@ -317,7 +317,7 @@ public final class KvCommands extends CommandGroup {
         changes.changes().forEach(this::print);
         seen = changes.upTo();
         if (!changes.changes().isEmpty()) {
-          patience = every; // no event had told of them
+          patience = every; // no event reported these changes, so poll more often
         } else if (!follow(log)) {
           return fail(
               "a recovery has cut the history, and changes up to revision "
@@ -330,9 +330,9 @@ public final class KvCommands extends CommandGroup {
     }
 
     /**
-     * Prints events until none comes for a while, or some are missing.
+     * Prints events until the watch times out or events are missing.
      *
-     * @return false if a restore or a forced recovery has cut the history
+     * @return false if a restore or a forced recovery has truncated the history
      */
     private boolean follow(ReplicatedLog log) throws InterruptedException {
       if (!tells) {
@@ -353,7 +353,7 @@ public final class KvCommands extends CommandGroup {
           }
         }
       } catch (EventsGone e) {
-        return !Numbering.isJump(seen, e.firstIndex()); // else the store remembers more of them
+        return !Numbering.isJump(seen, e.firstIndex()); // the store keeps a longer history
       } catch (ReadRefused e) {
         tells = false;
       }

@@ -46,11 +46,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code quorate kv load}: many keys at once, each exactly once.
+ * {@code quorate kv load}: bulk-loads keys, applying each exactly once.
  *
- * <p>How far a load came is part of the replicated state: each line is applied together with the
- * number of the line, see {@link LoadLine}. So a load can be stopped or killed at any time and
- * resumed from any machine, however late, and no line takes effect twice.
+ * <p>The progress of a load is part of the replicated state: each line is applied atomically with
+ * its line number (see {@link LoadLine}). A load can therefore be stopped or killed at any point
+ * and resumed from any machine at any later time, without applying a line twice.
  */
 @Command(
     name = "load",
@@ -67,7 +67,7 @@ import picocli.CommandLine.Parameters;
 final class LoadCommand extends Subcommand {
   private static final int OUTSTANDING_MAX = 1024;
 
-  /** Fits into whatever {@code limits.command} may say. */
+  /** A command size that every valid {@code limits.command} setting allows. */
   private static final int SMALL_BYTES = 1000;
 
   @Mixin private GroupOptions group;
@@ -117,7 +117,7 @@ final class LoadCommand extends Subcommand {
   @Option(names = "--json", description = "Print the outcome as one JSON object.")
   private boolean json;
 
-  /** One of the two. */
+  /** Mutually exclusive options for the source of the data. */
   static final class What {
     @Parameters(
         paramLabel = "<file>",
@@ -132,7 +132,7 @@ final class LoadCommand extends Subcommand {
     private @Nullable Long generate;
   }
 
-  /** What became of the lines that were sent. */
+  /** Tracks the outcomes of the submitted lines. */
   private static final class Tally {
     private final Semaphore free;
     private final AtomicLong applied;
@@ -167,7 +167,7 @@ final class LoadCommand extends Subcommand {
     if (!standardInput && (Files.isRegularFile(file) || !Files.isReadable(file))) {
       return load(FileSource.check(file, form));
     }
-    // It is read twice, which a pipe cannot be.
+    // The input is read twice, so copy a pipe to a temporary file.
     Path copy = Files.createTempFile("quorate-load", ".tmp");
     try (InputStream in = standardInput ? System.in : Files.newInputStream(file)) {
       Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
@@ -228,8 +228,8 @@ final class LoadCommand extends Subcommand {
   }
 
   /**
-   * Only the group knows its limit: it is asked by a command of that size that does nothing, since
-   * there is no load of such a name to be forgotten.
+   * Checks the largest command against the size limit, which only the group knows. The probe is a
+   * no-op of the same size: it ends a load that does not exist.
    */
   private static void refuseTooLarge(Largest largest, KvClient store) {
     if (largest.bytes() <= SMALL_BYTES) {

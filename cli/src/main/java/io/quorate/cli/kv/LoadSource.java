@@ -12,37 +12,37 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and values to load, in an order that is the same each time. */
+/** A source of keys and values to load, in a repeatable order. */
 interface LoadSource {
 
-  /** Reads one after the other. */
+  /** A sequential reader of items. */
   interface Lines extends AutoCloseable {
-    /** The next key and value; null after the last. The revision is not used. */
+    /** Returns the next item, or null at the end. Its revision is not used. */
     @Nullable Item next() throws IOException;
 
     @Override
     void close() throws IOException;
   }
 
-  /** Name of the load: the same for the same keys and values in the same order. */
+  /** Returns the load's ID, which is the same for the same input. */
   String id();
 
-  /** How many there are. */
+  /** Returns the number of items. */
   long count();
 
-  /** The largest of the commands that make up the load. */
+  /** Returns the largest command in the load. */
   Largest largest();
 
   /**
-   * A command of a load that a group may find too large.
+   * The command that is most likely to exceed the group's size limit.
    *
-   * @param bytes of it
-   * @param whence where its value comes from, as messages say it
+   * @param bytes its encoded size
+   * @param whence the origin of its value, for error messages
    */
   record Largest(int bytes, String whence) {
     static final Largest NONE = new Largest(0, "");
 
-    /** The larger of this and of the command that an item makes. */
+    /** Returns the larger of this command and the one for the given item. */
     Largest or(String load, long line, Item item, Supplier<String> place) {
       long lettersMax = (long) item.key().length() + item.value().length();
       if (lettersMax * 3 + 64 <= bytes) {
@@ -53,10 +53,10 @@ interface LoadSource {
     }
   }
 
-  /** Begins from the first. */
+  /** Opens a reader at the first item. */
   Lines open() throws IOException;
 
-  /** A made-up load. */
+  /** A source of generated keys and values. */
   record Generated(long count, int valueBytes, String prefix) implements LoadSource {
     @Override
     public String id() {

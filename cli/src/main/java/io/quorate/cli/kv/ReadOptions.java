@@ -8,7 +8,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** How fresh a read must be. */
+/** The read consistency option. */
 final class ReadOptions {
   @Option(
       names = "--consistency",
@@ -24,7 +24,7 @@ final class ReadOptions {
     return consistency;
   }
 
-  /** Reads the modes by their names. */
+  /** Parses a consistency mode. */
   static final class Converter implements ITypeConverter<ReadConsistency> {
     @Override
     public ReadConsistency convert(String value) {

@@ -16,15 +16,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of a table with the columns key and value, as spreadsheets and databases save it (RFC 4180):
- * separated by commas, semicolons or tabs, whichever the header has. Above the header may stand a
- * title, and Excel's own {@code sep=;}.
+ * Reads a table with {@code key} and {@code value} columns, as exported by spreadsheets and
+ * databases (RFC 4180). The separator (comma, semicolon or tab) is detected from the header. A
+ * title and Excel's {@code sep=;} line may precede the header.
  */
 final class TableItems implements Items {
   private static final List<Character> SEPARATORS = List.of(',', ';', '\t');
   private static final int TITLE_LINES_MAX = 20;
 
-  /** More than any command may have: the closing quote is missing. */
+  /** Maximum cell length. A longer cell fits no command and probably lacks a closing quote. */
   private static final int CELL_LETTERS_MAX = 1 << 24;
 
   private static final int END = -1;
@@ -34,7 +34,9 @@ final class TableItems implements Items {
   private final List<String> names = new ArrayList<>();
   private char separator;
 
-  /** Whether spaces stand beside the separators for the eye only, as they do in the header. */
+  /**
+   * Whether the header has spaces after its separators, in which case unquoted cells are trimmed.
+   */
   private boolean spaced;
 
   private long line = 1;
@@ -88,14 +90,14 @@ final class TableItems implements Items {
             + excerpt(String.valueOf(first)));
   }
 
-  /** A line of the header, in lower case and without quotes and spaces. */
+  /** Splits a header line into trimmed, unquoted, lowercase names. */
   private static List<String> split(String line, char separator) {
     return Arrays.stream(line.split("[" + separator + "]", -1))
         .map(cell -> cell.strip().replaceAll("^\"(.*)\"$", "$1").strip().toLowerCase(Locale.ROOT))
         .toList();
   }
 
-  /** A title is no loss, a row is. */
+  /** Rejects data rows above the header, which would be silently lost. Titles are allowed. */
   private void refuseRowsAbove(List<String> above) {
     for (int i = 0; i < above.size(); i++) {
       String row = above.get(i);
@@ -169,7 +171,7 @@ final class TableItems implements Items {
     return new Item(cells.get(key), cells.get(value), 0);
   }
 
-  /** Reads up to the end of a row; false if there is none. */
+  /** Reads one row. Returns false at the end of the input. */
   private boolean readRow(List<String> cells) throws IOException {
     int end = separator;
     while (end == separator) {
@@ -183,7 +185,10 @@ final class TableItems implements Items {
     return true;
   }
 
-  /** Reads a cell and what ends it: a separator, a line end as {@code \n}, or the end. */
+  /**
+   * Reads a cell and returns its terminator: the separator, {@code \n} for any line break, or -1 at
+   * the end of the input.
+   */
   private int readCell(StringBuilder cell) throws IOException {
     int letter = text.read();
     while (letter == ' ') {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate admin backup}. */
+/** {@code quorate admin backup}: copies a running group's state to a file or bucket. */
 @Command(
     name = "backup",
     description = "Copies the state of a running group into a file or a bucket.",

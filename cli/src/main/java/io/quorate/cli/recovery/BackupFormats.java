@@ -8,7 +8,7 @@ import io.quorate.cli.support.Json;
 import io.quorate.node.backup.BackupManifest;
 import java.util.HexFormat;
 
-/** What a backup says of itself, for people and for scripts. */
+/** Formats a backup's manifest as text or JSON. */
 final class BackupFormats {
   private BackupFormats() {}
 

@@ -9,7 +9,7 @@ import io.quorate.node.backup.BackupProgress;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Shows how far a backup came; from the first byte on, when its size is known. */
+/** Shows the progress of a backup, starting with the first byte, when its size is known. */
 final class BackupProgressBar implements BackupProgress {
   private final PrintWriter err;
   private @Nullable ProgressBar bar;

@@ -16,7 +16,7 @@ final class ClockWarning {
   /**
    * Prints a warning to standard error if the recovery seems to happen before its data was written.
    *
-   * @param data what was written then
+   * @param data a description of the data, for the message
    */
   static void ifBehind(Instant now, Instant written, String data, PrintWriter err) {
     if (now.plus(SKEW_MAX).isBefore(written)) {

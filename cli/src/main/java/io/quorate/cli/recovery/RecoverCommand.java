@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate recover}: the way back after disks or machines are lost. */
+/** {@code quorate recover}: recovers from a lost disk or a lost majority. */
 @Command(
     name = "recover",
     description = "Brings back a replica whose disk is lost, or a group that has lost a majority.",
@@ -145,7 +145,7 @@ public final class RecoverCommand extends Subcommand {
     return 0;
   }
 
-  /** The command as a shell takes it, with the settings that were given here. */
+  /** Returns the shell command that starts the replica with the same overrides. */
   private String serve(NodeId replica) {
     StringBuilder command =
         new StringBuilder("quorate serve --config " + config + " --node " + replica);

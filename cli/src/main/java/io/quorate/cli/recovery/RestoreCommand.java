@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate admin restore}. */
+/** {@code quorate admin restore}: creates a new group from a backup. */
 @Command(
     name = "restore",
     description = "Makes a new group of a backup; of any backend, whatever the old one had.",

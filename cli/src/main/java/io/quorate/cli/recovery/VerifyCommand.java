@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate admin verify}. */
+/** {@code quorate admin verify}: verifies a backup's checksums. */
 @Command(
     name = "verify",
     description = "Reads a backup to its end and compares all its checksums.",

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate s3}: a server to try the S3 backend on, and the probe of one to rely upon. */
+/** {@code quorate s3}: runs a development S3 server, or checks whether a bucket is safe to use. */
 @Command(
     name = "s3",
     description = "Serves S3 for development, finds out whether a bucket can be relied upon.",
@@ -204,7 +204,7 @@ public final class S3Commands extends CommandGroup {
           return BucketAccess.at(uri, bucket);
         }
       } catch (URISyntaxException e) {
-        // Said below, as for what is a URI and no endpoint.
+        // Reported below, like a valid URI that is not an HTTP endpoint.
       }
       throw CommandFailure.wrongUse(
           "--endpoint: \"%s\" is not a URL such as http://127.0.0.1:9000".formatted(endpoint));

@@ -20,12 +20,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Output that nobody waits for. A replica logs on the threads that run the protocol, and a pipe
- * whose reader hangs is full some day: whoever writes into it then stands still. Here a thread of
- * its own writes; what it cannot take is dropped, counted, and told as soon as somebody reads.
+ * An output stream that never blocks. A replica logs on its protocol threads, which would stall on
+ * a full pipe if the reader hung. A background thread therefore does the writing. If its queue is
+ * full, lines are dropped, and their number is reported when output resumes.
  */
 public final class DroppingStream extends OutputStream {
-  /** Writes that may wait; each is a line, or a few. */
+  /** The maximum number of queued writes. Each is one or a few lines. */
   static final int WRITES_MAX = 1024;
 
   private static final List<DroppingStream> INSTALLED = new CopyOnWriteArrayList<>();
@@ -51,7 +51,7 @@ public final class DroppingStream extends OutputStream {
     writer.allowCoreThreadTimeOut(true);
   }
 
-  /** Puts such streams in the place of {@link System#out} and {@link System#err}. */
+  /** Replaces {@link System#out} and {@link System#err} with non-blocking streams. */
   public static void install() {
     System.setOut(installed(FileDescriptor.out, System.out.charset()));
     System.setErr(installed(FileDescriptor.err, System.err.charset()));
@@ -63,7 +63,7 @@ public final class DroppingStream extends OutputStream {
     return new PrintStream(stream, true, charset);
   }
 
-  /** Lets what was written get out before the process ends, if somebody reads it. */
+  /** Waits briefly for queued output to be written before the process exits. */
   public static void drain() {
     INSTALLED.forEach(DroppingStream::await);
   }
@@ -95,7 +95,7 @@ public final class DroppingStream extends OutputStream {
       out.write(bytes);
       out.flush();
     } catch (IOException e) {
-      dropped.addAndGet(lines(bytes)); // the reader has gone; a named pipe may get another one
+      dropped.addAndGet(lines(bytes)); // the reader is gone, but a named pipe may get a new one
     }
   }
 
@@ -111,7 +111,8 @@ public final class DroppingStream extends OutputStream {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_WORDS_SECONDS);
     FutureTask<Boolean> end = new FutureTask<>(() -> true);
     try {
-      // The executor would refuse it while the queue is full, when most is left to write.
+      // Enqueue directly: the executor rejects tasks if the queue is full, which is when draining
+      // matters most.
       if (writer.getQueue().offer(end, LAST_WORDS_SECONDS, TimeUnit.SECONDS)) {
         writer.prestartCoreThread();
         end.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -119,7 +120,7 @@ public final class DroppingStream extends OutputStream {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // Nobody reads.
+      // The output is not being read, so give up.
     }
   }
 }

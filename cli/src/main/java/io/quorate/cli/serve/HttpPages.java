@@ -29,13 +29,13 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a served replica tells monitoring systems over HTTP. */
+/** Serves a replica's metrics, health and readiness endpoints over HTTP. */
 final class HttpPages implements AutoCloseable {
   private static final String JSON = "application/json";
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
-  /** The replica, once there is one. */
+  /** The monitored replica, available once it has started. */
   private record Shown(QuorateNode node, BooleanSupplier ending) {}
 
   private record Page(int status, String type, String text) {}
@@ -51,9 +51,9 @@ final class HttpPages implements AutoCloseable {
   }
 
   /**
-   * Begins to answer; before there is a replica, that it starts.
+   * Starts the HTTP server. Until a replica is attached, it reports that the replica is starting.
    *
-   * @throws StartException the address cannot be used
+   * @throws StartException if the address cannot be bound
    */
   static HttpPages open(Endpoint at) {
     HttpPages pages;
@@ -75,9 +75,9 @@ final class HttpPages implements AutoCloseable {
   }
 
   /**
-   * Tells of this replica from now on.
+   * Attaches the replica to monitor.
    *
-   * @param ending whether it is about to end
+   * @param ending returns true once the replica is shutting down
    */
   void show(QuorateNode node, BooleanSupplier ending) {
     Prices prices = Prices.shipped("standard");
@@ -113,10 +113,10 @@ final class HttpPages implements AutoCloseable {
   }
 
   /**
-   * How the replica is.
+   * Builds the response to a health or readiness check.
    *
-   * @param forClients whether clients are to be served; otherwise a replica that only lacks a
-   *     leader is well, since it cannot help that
+   * @param forClients true for readiness, which requires that clients can be served. For health, a
+   *     replica that only lacks a leader passes, since that is not a local fault.
    */
   private Page state(boolean forClients) {
     Shown present = shown;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate serve}: one replica as a process, of the key-value store or a user's service. */
+/** {@code quorate serve}: runs one replica of the key-value store or of a user's state machine. */
 @Command(
     name = "serve",
     description =
@@ -144,7 +144,7 @@ public final class ServeCommand extends Subcommand {
               + "; nothing needs "
               + effective.dataDirectory()
               + " any more");
-      failed.set(true); // the hook has nothing to say
+      failed.set(true); // suppresses the shutdown hook's message
       replica.close();
       return 0;
     }
@@ -175,7 +175,10 @@ public final class ServeCommand extends Subcommand {
     }
   }
 
-  /** Says when it is ready; returns why the replica halted, or null when it is to end. */
+  /**
+   * Monitors the replica and prints a line when it is ready. Returns the reason if it halts or is
+   * removed, or null on shutdown.
+   */
   private @Nullable String watch(
       QuorateNode replica, ServeLog log, CountDownLatch ending, PrintWriter out)
       throws InterruptedException {
@@ -224,7 +227,7 @@ public final class ServeCommand extends Subcommand {
     if (status.leader() != null && status.role() != Role.RECOVERING) {
       return status.self() + " is still applying its log";
     }
-    if (config.backend().equals("s3")) { // it needs nobody else
+    if (config.backend().equals("s3")) { // an S3 replica does not depend on its peers
       return status.self() + " waits for its object store: " + status.roleReason();
     }
     if (status.role() == Role.RECOVERING) {
@@ -252,12 +255,14 @@ public final class ServeCommand extends Subcommand {
         config.dataDirectory());
   }
 
-  /** On the thread of the signal: drains, then ends the process with 0 instead of the signal's. */
+  /**
+   * The shutdown hook. Drains the replica, then exits with status 0 instead of the signal's status.
+   */
   private void stop(
       NodeId self, @Nullable QuorateNode replica, CountDownLatch ending, AtomicBoolean failed) {
     ending.countDown();
     try {
-      if (replica != null) { // a start that is not over is cut short, as by a crash
+      if (replica != null) { // an unfinished startup is abandoned, as in a crash
         replica.close();
       }
     } catch (RuntimeException e) {

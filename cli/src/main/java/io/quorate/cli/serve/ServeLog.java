@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of {@code serve}. Its level is the one that the configuration file names by now, so that
- * nobody has to restart a replica to see what it does.
+ * Configures logging for {@code serve}. The level is reloaded from the configuration file, so it
+ * can be changed without a restart.
  */
 final class ServeLog {
   private static final String LEVEL = "quorate.log";
@@ -28,9 +28,9 @@ final class ServeLog {
   private long changed;
 
   /**
-   * A log of this level, which is what the file says.
+   * Starts with the level that the file currently specifies.
    *
-   * @param reader reads the file again
+   * @param reader reloads the settings from the file
    */
   ServeLog(Path file, LogLevel level, Supplier<ServeSettings> reader) {
     this.file = file;
@@ -39,17 +39,17 @@ final class ServeLog {
     this.changed = changeMillis();
   }
 
-  /** Settles how this process logs; to be called before the first logger is made. */
+  /** Configures logging for this process. Must be called before the first logger is created. */
   static ServeLog begin(Path file, ServeSettings settings, Supplier<ServeSettings> reader) {
     System.setProperty("quorate.log.format", settings.logFormat().name().toLowerCase(Locale.ROOT));
-    if (System.getProperty(LEVEL) != null) { // which wins over the file, for as long as we run
+    if (System.getProperty(LEVEL) != null) { // the property always overrides the file
       return new ServeLog(file, settings.logLevel(), () -> settings);
     }
     System.setProperty(LEVEL, settings.logLevel().name());
     return new ServeLog(file, settings.logLevel(), reader);
   }
 
-  /** Takes the level from the file if that has changed. */
+  /** Reloads the level if the file has changed. */
   void look() {
     long now = changeMillis();
     if (now == changed || now == 0) {
@@ -61,7 +61,7 @@ final class ServeLog {
       LogLevel wanted = reader.get().logLevel();
       if (wanted != level) {
         level = wanted;
-        all.setLevel(Level.INFO); // this line is to be seen whatever comes
+        all.setLevel(Level.INFO); // make the next line visible at any level
         all.info("the log level is {} from now on", wanted);
         all.setLevel(Level.toLevel(wanted.name()));
       }
@@ -74,7 +74,9 @@ final class ServeLog {
     }
   }
 
-  /** 0 while there is no file, as when an editor replaces it. */
+  /**
+   * Returns the file's modification time, or 0 if it is missing, as while an editor replaces it.
+   */
   private long changeMillis() {
     try {
       return Files.getLastModifiedTime(file).toMillis();

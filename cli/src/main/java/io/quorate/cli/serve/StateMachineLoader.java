@@ -19,23 +19,23 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the state machine that a user wants to run: a class in jars of theirs. */
+/** Loads a user's state machine class from the given jars. */
 final class StateMachineLoader {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineLoader.class);
 
-  /** Lies in the data directory and names the state machine that applies its log. */
+  /** The file in the data directory that records which state machine the log belongs to. */
   private static final String NOTE = "state-machine";
 
   private StateMachineLoader() {}
 
   /**
-   * Refuses to apply a log by another state machine than before: the state would be another one,
-   * and the next snapshot would take the place of the log.
+   * Fails if the log belongs to a different state machine. Replaying it would produce a wrong
+   * state, and the next snapshot would then replace the log.
    */
   static void verifySame(Path dataDirectory, StateMachine machine) {
     Path note = dataDirectory.resolve(NOTE);
     if (!Files.exists(note)) {
-      return; // new, or of an earlier release
+      return; // a new directory, or one from an earlier release
     }
     try {
       String before = Files.readString(note).strip();
@@ -55,23 +55,23 @@ final class StateMachineLoader {
     }
   }
 
-  /** Notes whose log it is, once that is certain. */
+  /** Records the state machine's name. Called after a successful start. */
   static void note(Path dataDirectory, StateMachine machine) {
     Path note = dataDirectory.resolve(NOTE);
     try {
       if (!Files.exists(note)) {
         Files.writeString(note, machine.name() + System.lineSeparator());
       }
-    } catch (IOException e) { // it guards against a mistake, no more
+    } catch (IOException e) { // not fatal: the file only guards against operator mistakes
       LOG.warn("{} cannot be written: {}", note, e.getMessage());
     }
   }
 
   /**
-   * Makes one.
+   * Instantiates a state machine.
    *
-   * @param name of the class
-   * @param places jars and folders, as a class path has them; a folder with jars stands for these
+   * @param name the fully qualified class name
+   * @param places a class path of jars and directories; a directory also adds the jars in it
    */
   static StateMachine make(String name, String places) {
     List<URL> urls = new ArrayList<>();

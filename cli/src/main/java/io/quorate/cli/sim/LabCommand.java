@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate lab}: serves the page on which the protocols run, and opens it. */
+/** {@code quorate lab}: serves the interactive protocol lab and opens it in a browser. */
 @Command(
     name = "lab",
     description = "Shows the protocols at work in a browser: predict, watch, change the story.",
@@ -32,7 +32,10 @@ import picocli.CommandLine.Option;
           + " elsewhere: any web server can offer the same folder."
     })
 public final class LabCommand extends Subcommand {
-  /** Where the page is below the folder of the command: unpacked, checked, or built in haste. */
+  /**
+   * Locations of the page under the installation root, for a distribution, a fast build and a full
+   * build.
+   */
   private static final List<String> FOLDERS =
       List.of("lab", "lab/page/target/fast/web", "lab/page/target/web");
 
@@ -60,7 +63,7 @@ public final class LabCommand extends Subcommand {
     return 0;
   }
 
-  /** The newest page there is. */
+  /** Returns the directory of the most recently built page. */
   static Path page(Path root) {
     Path newest = null;
     for (String folder : FOLDERS) {
@@ -105,7 +108,7 @@ public final class LabCommand extends Subcommand {
     }
   }
 
-  /** Whoever has no desktop has read the address. */
+  /** Tries to open the address in a browser. */
   private static void show(String address) {
     String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
     List<String> opener = List.of("xdg-open", address);
@@ -121,7 +124,7 @@ public final class LabCommand extends Subcommand {
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      // said above
+      // There may be no desktop. The address has already been printed.
     }
   }
 }

@@ -14,8 +14,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Loads all of Quorate once more, with copies of the protocols whose rules can be left out. They
- * are among the resources of this module, where nothing else loads them.
+ * A class loader that reloads all of Quorate with copies of the protocols in which rules can be
+ * disabled. The copies are resources of this module, so no other class loader picks them up.
  */
 final class RulesLeftOut extends ClassLoader {
   private static final String NAME = "rules-left-out";
@@ -26,12 +26,12 @@ final class RulesLeftOut extends ClassLoader {
     super(NAME, parent);
   }
 
-  /** Whether this class was loaded with the copies. */
+  /** Returns true if this code is already running in the class loader with the copies. */
   static boolean isHere() {
     return NAME.equals(RulesLeftOut.class.getClassLoader().getName());
   }
 
-  /** Lists the rules, or runs the command with the copies; returns its exit code. */
+  /** Lists the rules, or reruns the command with the copies. Returns the exit status. */
   static int run(String rule, CommandSpec command) {
     if (rule.equals("list")) {
       PrintWriter out = command.commandLine().getOut();
@@ -61,18 +61,18 @@ final class RulesLeftOut extends ClassLoader {
     return text.toString();
   }
 
-  /** What to say of a run in which something went wrong. */
+  /** Explains how disabling the rule caused a failure. */
   static String whatBroke(Rule rule, String failure) {
     return rule.whyItBroke() + " So this went wrong: " + Rule.plain(failure);
   }
 
-  /** What to say of runs in which nothing did. */
+  /** Returns the message for runs that passed although the rule was disabled. */
   static String nothingBroke(Rule rule) {
     return "Nothing went wrong without the rule \"%s\" here. Try: %s"
         .formatted(rule.heading(), story(rule));
   }
 
-  /** What to run: the story of the rule, where the samples are. */
+  /** Returns a command that demonstrates the rule, using its sample scenario if available. */
   private static String story(Rule rule) {
     String story = "samples/rules/" + rule.word() + ".txt";
     boolean isHere = Files.exists(Path.of(System.getProperty("quorate.root", "."), story));

@@ -5,13 +5,13 @@ package io.quorate.cli.sim;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Seeds from the first to the last, both included. */
+/** An inclusive range of seeds. */
 record SeedRange(long first, long last) {
   long count() {
     return last - first + 1;
   }
 
-  /** Reads {@code 7} or {@code 1..1000}. */
+  /** Parses {@code 7} or {@code 1..1000}. */
   static final class Converter implements ITypeConverter<SeedRange> {
     @Override
     public SeedRange convert(String value) {

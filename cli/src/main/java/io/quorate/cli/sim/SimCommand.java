@@ -47,7 +47,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** {@code quorate sim}: whole groups in a simulated world, one world a seed. */
+/** {@code quorate sim}: runs one deterministic simulation of a group per seed. */
 @Command(
     name = "sim",
     sortOptions = false,
@@ -155,7 +155,7 @@ public final class SimCommand extends Subcommand {
   @Option(names = "--json", description = "One JSON object a seed.")
   private boolean json;
 
-  /** With all backends on the class path that say how they are simulated. */
+  /** Uses all backends on the class path that provide a simulator plugin. */
   SimCommand() {
     this(
         ServiceLoader.load(SimPlugin.class, SimCommand.class.getClassLoader()).stream()
@@ -163,19 +163,19 @@ public final class SimCommand extends Subcommand {
             .collect(Collectors.toMap(SimBackend::name, backend -> backend)));
   }
 
-  /** With these backends, by name. */
+  /** Uses the given backends, keyed by name. */
   SimCommand(Map<String, SimBackend> backends) {
     this.backends = new TreeMap<>(backends);
   }
 
-  /** What is run for one seed. */
+  /** The simulation for one seed. */
   private record Task(Simulation simulation, SimPlan plan) {
     SimResult run() {
       return simulation.run(plan);
     }
   }
 
-  /** What a failing run was made to. */
+  /** The result of minimizing a failing run. */
   private record Smaller(Path file, String reproduce, String difference, int runs) {}
 
   @Override
@@ -224,7 +224,10 @@ public final class SimCommand extends Subcommand {
     }
   }
 
-  /** A backend that is not named is one that has the rule, and a story of one's own stays whole. */
+  /**
+   * Applies {@code --without}. By default, this selects a backend that has the rule and does not
+   * minimize a user's scenario.
+   */
   private void leaveOut() {
     if (without == null) {
       return;
@@ -301,7 +304,7 @@ public final class SimCommand extends Subcommand {
     }
   }
 
-  /** The command that runs a scenario from a file. */
+  /** Returns the command that replays a scenario file. */
   private String replay(Simulation simulation, Path file) {
     String name = file.toString();
     return "./quorate sim --backend "
@@ -312,7 +315,7 @@ public final class SimCommand extends Subcommand {
         + Rule.option();
   }
 
-  /** Runs all seeds, several at a time, and reports in their order; returns whether all held. */
+  /** Runs the seeds in parallel and reports them in order. Returns true if all passed. */
   private boolean runAll(List<Simulation> simulations, @Nullable String script, SeedRange seeds)
       throws IOException, InterruptedException {
     long started = System.nanoTime();
@@ -379,7 +382,7 @@ public final class SimCommand extends Subcommand {
     return failed == 0;
   }
 
-  /** Reports a run that failed; the first one is made smaller and written down. */
+  /** Reports a failed run. The first failure is also minimized and saved. */
   private void explain(Task task, SimResult result, boolean first) throws IOException {
     if (!json) {
       print(task, result, null);
@@ -471,7 +474,7 @@ public final class SimCommand extends Subcommand {
     return object;
   }
 
-  /** The trace of one run; of several, what they come to side by side. */
+  /** Formats the trace of one run, or a side-by-side summary of several. */
   private String captured(List<Simulation> simulations, List<SimResult> results) {
     if (results.size() == 1) {
       return lines(results.get(0));
@@ -491,7 +494,7 @@ public final class SimCommand extends Subcommand {
     return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
   }
 
-  /** Reads a time, or {@code none} as 0. */
+  /** Parses a duration, treating {@code none} as zero. */
   static final class TimeBox implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {

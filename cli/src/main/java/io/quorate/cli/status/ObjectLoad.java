@@ -11,30 +11,30 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica asks of its object store.
+ * The request load that a replica puts on its object store.
  *
- * @param overMillis time over which it was counted
- * @param writes requests that are billed as PUTs
- * @param reads requests that are billed as GETs
- * @param dollars what they cost by the shipped tariff, that of S3 Standard
+ * @param overMillis the length of the measurement interval
+ * @param writes the number of requests billed as PUTs
+ * @param reads the number of requests billed as GETs
+ * @param dollars their cost at the bundled S3 Standard prices
  */
 record ObjectLoad(long overMillis, long writes, long reads, double dollars) {
   private static final String COUNTERS = "object_";
   private static final String UPTIME = "uptime_ms";
   private static final double MILLIS_PER_HOUR = 3_600_000;
 
-  /** Whether these counters are of a replica that uses an object store. */
+  /** Returns true if the counters belong to a replica that uses an object store. */
   static boolean isIn(SortedMap<String, Long> counters) {
     SortedMap<String, Long> tail = counters.tailMap(COUNTERS);
     return !tail.isEmpty() && tail.firstKey().startsWith(COUNTERS);
   }
 
   /**
-   * The load between two looks at the counters of one replica.
+   * Computes the load between two samples of a replica's counters.
    *
-   * @param earlier null: since the start of the replica. So it is, too, if the replica was
-   *     restarted between the looks
-   * @return empty if the replica does not say for how long it has run
+   * @param earlier the first sample, or null to measure since the replica started. It is ignored if
+   *     the uptime shows that the replica has restarted since.
+   * @return the load, or empty if the replica does not report its uptime
    */
   static Optional<ObjectLoad> between(
       @Nullable SortedMap<String, Long> earlier, SortedMap<String, Long> later) {
@@ -64,7 +64,7 @@ record ObjectLoad(long overMillis, long writes, long reads, double dollars) {
     return dollars * MILLIS_PER_HOUR / overMillis;
   }
 
-  /** For people. */
+  /** Formats the load as text. */
   String sentence() {
     return String.format(
         Locale.ROOT,
@@ -75,7 +75,7 @@ record ObjectLoad(long overMillis, long writes, long reads, double dollars) {
         overMillis / 1000.0);
   }
 
-  /** For programs. */
+  /** Adds the load to a JSON object. */
   void write(ObjectNode object) {
     object
         .put("over_ms", overMillis)

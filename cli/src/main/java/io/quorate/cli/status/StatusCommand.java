@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate status}: the replicas of a group, as each sees itself. */
+/** {@code quorate status}: shows the status that each replica of a group reports. */
 @Command(
     name = "status",
     description = "Shows all replicas of a group, those that cannot be reached included.",
@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "Ends with 1 if no replica that can be reached leads."
     })
 public final class StatusCommand extends Subcommand {
-  /** How many places in the group people are shown; programs get all. */
+  /** The number of role changes in the text output. The JSON output has all of them. */
   private static final int ROLES_SHOWN = 3;
 
   @Mixin private GroupOptions group;
@@ -105,7 +105,7 @@ public final class StatusCommand extends Subcommand {
     return loads;
   }
 
-  /** What only the backend knows of its replicas: below the table, since each has other words. */
+  /** Prints each replica's details below the table, because the fields differ between backends. */
   private static void printDetails(
       SortedMap<NodeId, ReplicaResponse> answers,
       SortedMap<NodeId, ObjectLoad> loads,
@@ -132,7 +132,7 @@ public final class StatusCommand extends Subcommand {
     });
   }
 
-  /** The last places in the group, the newest first. */
+  /** Formats the most recent role changes, newest first. */
   private static Optional<String> lately(List<RoleHistory.Moment> roles) {
     List<String> words = new ArrayList<>();
     for (RoleHistory.Moment moment : roles.reversed()) {
@@ -151,7 +151,7 @@ public final class StatusCommand extends Subcommand {
     return Instant.ofEpochMilli(moment.wallMillis()).toString();
   }
 
-  /** Timers and effects, for groups that have any. */
+  /** Describes pending effects, backups and timers, if there are any. */
   private static List<String> waiting(SortedMap<String, Long> counters) {
     List<String> words = new ArrayList<>();
     long effects = counters.getOrDefault("effects_waiting", 0L);
@@ -244,7 +244,9 @@ public final class StatusCommand extends Subcommand {
     return version == null ? "-" : version.toString();
   }
 
-  /** With the reason of the role, unless that is what it says already. */
+  /**
+   * Returns the health text, followed by the reason for the role unless it already ends with that.
+   */
   private static String health(ReplicaReport report) {
     String reason = report.protocol().roleReason();
     return report.health() + (report.health().endsWith(reason) ? "" : " (" + reason + ")");

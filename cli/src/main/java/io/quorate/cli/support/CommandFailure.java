@@ -2,7 +2,7 @@
 
 package io.quorate.cli.support;
 
-/** A command ended without what it was asked for; the message is all that the user sees. */
+/** Thrown if a command fails. The user sees only the message. */
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,12 +13,12 @@ public final class CommandFailure extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** It ran and failed: exit code 1. */
+  /** Returns a runtime failure, which has exit status 1. */
   public static CommandFailure failed(String sentence) {
     return new CommandFailure(1, sentence);
   }
 
-  /** It was used wrongly: exit code 2. */
+  /** Returns a usage error, which has exit status 2. */
   public static CommandFailure wrongUse(String sentence) {
     return new CommandFailure(2, sentence);
   }

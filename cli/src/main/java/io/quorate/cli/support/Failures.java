@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Exceptions as sentences and exit codes. */
+/** Maps exceptions to error messages and exit statuses. */
 public final class Failures implements IExecutionExceptionHandler {
   private static final int FAILED = 1;
   private static final int WRONG_USE = 2;
@@ -47,7 +47,7 @@ public final class Failures implements IExecutionExceptionHandler {
         : FAILED;
   }
 
-  /** What the user reads. */
+  /** Returns the user-facing message for a failure. */
   public static String sentence(Throwable cause) {
     String message = cause.getMessage();
     if (cause instanceof ConsensusException known) {
@@ -70,7 +70,7 @@ public final class Failures implements IExecutionExceptionHandler {
     return "unexpected: " + cause + " (set QUORATE_TRACE=1 to see where)";
   }
 
-  /** The failure itself, without the wrappers that futures put around it. */
+  /** Strips the wrapper exceptions that futures add to a failure. */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -80,7 +80,7 @@ public final class Failures implements IExecutionExceptionHandler {
     return cause;
   }
 
-  /** Wrong options: the sentence, what was meant perhaps, and where help is. */
+  /** Reports invalid options, with suggestions and a pointer to the help. */
   static int wrongUse(ParameterException failure, String[] args) {
     CommandLine command = failure.getCommandLine();
     PrintWriter err = command.getErr();

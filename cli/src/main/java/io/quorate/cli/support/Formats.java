@@ -6,16 +6,16 @@ import io.quorate.api.Role;
 import java.time.Duration;
 import java.util.Locale;
 
-/** How values are written for people. */
+/** Formats values for human-readable output. */
 public final class Formats {
   private Formats() {}
 
-  /** A role in lower case. */
+  /** Formats a role in lowercase. */
   public static String role(Role role) {
     return role.name().toLowerCase(Locale.ROOT);
   }
 
-  /** A number of bytes with a fitting unit. */
+  /** Formats a byte count with a suitable binary unit. */
   public static String bytes(long bytes) {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
     double value = bytes;
@@ -29,7 +29,7 @@ public final class Formats {
         : String.format(Locale.ROOT, value < 10 ? "%.1f %s" : "%.0f %s", value, units[unit]);
   }
 
-  /** A time in its largest unit, such as {@code 3 s}. */
+  /** Formats a duration with a single unit, such as {@code 3 s}. */
   public static String time(Duration time) {
     if (time.toDays() > 1) {
       return time.toDays() + " days";
@@ -43,7 +43,10 @@ public final class Formats {
     return time.toSeconds() > 1 ? time.toSeconds() + " s" : time.toMillis() + " ms";
   }
 
-  /** Somebody's text on one line, with nothing in it that a terminal would obey. */
+  /**
+   * Escapes control and format characters, so that untrusted text stays on one line and cannot
+   * control the terminal.
+   */
   public static String printable(String text) {
     StringBuilder line = new StringBuilder();
     text.codePoints()
@@ -58,7 +61,7 @@ public final class Formats {
     return line.toString();
   }
 
-  /** A whole number with separators. */
+  /** Formats an integer with thousands separators. */
   public static String count(long count) {
     return String.format(Locale.ROOT, "%,d", count);
   }

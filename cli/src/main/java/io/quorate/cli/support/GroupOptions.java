@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** How a command finds the running group. */
+/** Options for connecting to a running group. */
 public final class GroupOptions {
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
@@ -53,7 +53,7 @@ public final class GroupOptions {
               + " QUORATE_TOKEN_FILE names in the environment.")
   private @Nullable Path tokenFile;
 
-  /** One of two ways. */
+  /** Mutually exclusive options for locating the group. */
   static final class Where {
     @Option(
         names = "--config",
@@ -108,13 +108,15 @@ public final class GroupOptions {
     return QuorateClient.connect(endpoints, settingsGiven(), options);
   }
 
-  /** Backups in places that are reached as the configuration says, if there is one. */
+  /**
+   * Returns access to backups, using the configuration file's storage settings if one was given.
+   */
   public Backups backups() {
     Path config = config();
     return config == null ? Backups.unconfigured() : Backups.configured(config, settingsGiven());
   }
 
-  /** The settings of the group if the command was given its file; one member's, as good as any. */
+  /** Returns the settings of an arbitrary member, or empty if no configuration file was given. */
   public Optional<QuorateConfig> settings() {
     Path config = config();
     if (config == null) {
@@ -125,7 +127,7 @@ public final class GroupOptions {
     return Optional.of(QuorateConfig.load(config, member.orElse(NodeId.of("unnamed"))));
   }
 
-  /** What wins over the file. */
+  /** Returns the settings that override the configuration file. */
   private Map<String, String> settingsGiven() {
     String file = tokenFile == null ? System.getenv("QUORATE_TOKEN_FILE") : tokenFile.toString();
     return file == null || file.isEmpty() ? Map.of() : Map.of("grpc.token-file", file);
@@ -135,7 +137,7 @@ public final class GroupOptions {
     return where == null ? null : where.config;
   }
 
-  /** How another command finds the same group. */
+  /** Returns the arguments that connect another command to the same group. */
   public List<String> arguments() {
     Path config = config();
     String connect = where == null ? null : where.connect;
@@ -151,12 +153,15 @@ public final class GroupOptions {
     return arguments;
   }
 
-  /** How long to wait for one answer. */
+  /** Returns the timeout for one request. */
   public Duration timeout() {
     return timeout;
   }
 
-  /** How long each replica may take to say how it is; those that are gone need not say so. */
+  /**
+   * Returns the timeout for a status request. It is kept short because dead replicas may never
+   * respond.
+   */
   public Duration patience() {
     return patience(timeout);
   }

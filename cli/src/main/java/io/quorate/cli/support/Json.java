@@ -7,18 +7,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** JSON for scripts: one object a line, keys in the order in which they were added. */
+/** Helpers for JSON output: one object per line, with keys in insertion order. */
 public final class Json {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private Json() {}
 
-  /** An empty object. */
+  /** Returns a new, empty object. */
   public static ObjectNode object() {
     return MAPPER.createObjectNode();
   }
 
-  /** Reads one value; throws {@link JsonProcessingException} when it is not JSON. */
+  /** Parses one value. Throws {@link JsonProcessingException} if the text is not JSON. */
   public static JsonNode parse(String text) throws JsonProcessingException {
     return MAPPER.readTree(text);
   }

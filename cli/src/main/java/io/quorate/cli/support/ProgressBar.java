@@ -6,7 +6,10 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.function.LongFunction;
 
-/** How far something came, on one line that is written anew; a line every few seconds in a log. */
+/**
+ * A progress bar that redraws one line on a terminal, and otherwise prints a line every few
+ * seconds.
+ */
 public final class ProgressBar {
   private static final int WIDTH = 30;
   private static final long TERMINAL_NANOS = 100_000_000L;
@@ -25,9 +28,9 @@ public final class ProgressBar {
   }
 
   /**
-   * Of something that is not counted by pieces.
+   * Creates a progress bar with a custom unit, such as bytes.
    *
-   * @param words how amounts are written
+   * @param words formats an amount
    */
   public ProgressBar(PrintWriter err, long total, long first, LongFunction<String> words) {
     this.words = words;
@@ -36,7 +39,7 @@ public final class ProgressBar {
     this.first = first;
   }
 
-  /** Shows the progress if it is time to. */
+  /** Prints the progress if the refresh interval has elapsed. */
   public void update(long done) {
     long now = System.nanoTime();
     if (now - shown >= (terminal ? TERMINAL_NANOS : LOG_NANOS)) {
@@ -45,7 +48,7 @@ public final class ProgressBar {
     }
   }
 
-  /** Shows the last state and leaves the line. */
+  /** On a terminal, prints the final state and ends the line. */
   public void end(long done) {
     if (terminal) {
       show(done, System.nanoTime());

@@ -20,7 +20,7 @@ public record ReplicaResponse(@Nullable ReplicaReport report, String failure, bo
     return new ReplicaResponse(null, Failures.sentence(failure), failure instanceof NotAllowed);
   }
 
-  /** Asks all members at the same time. */
+  /** Requests the status of all members in parallel. */
   public static SortedMap<NodeId, ReplicaResponse> ofAll(QuorateClient client, Duration timeout) {
     client.findMembers(timeout);
     SortedMap<NodeId, CompletableFuture<ReplicaResponse>> asked = new TreeMap<>();

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows under headings, columns as wide as needed. */
+/** A text table whose columns are sized to fit their content. */
 public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 

@@ -2,11 +2,14 @@
 
 package io.quorate.cli.support;
 
-/** Where the error stream goes. Java cannot tell; the launcher can, and says so. */
+/**
+ * Reports whether standard error is a terminal. Java cannot detect this, so the launcher sets a
+ * system property.
+ */
 public final class Terminal {
   private Terminal() {}
 
-  /** Whether a person watches the error stream, so that a line may be written again and again. */
+  /** Returns true if standard error is a terminal, on which a line can be redrawn. */
   public static boolean shows() {
     return Boolean.getBoolean("quorate.terminal");
   }
