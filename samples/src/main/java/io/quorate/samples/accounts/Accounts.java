@@ -11,20 +11,20 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Accounts that pay one another. A query is the name of an account. */
+/** A state machine for accounts and payments between them. A query is the name of an account. */
 public final class Accounts
     implements TypedStateMachine<Accounts.Command, Accounts.Balance, String> {
 
-  /** What can be done. */
+  /** A command that changes balances. */
   public sealed interface Command {}
 
   /** Puts money into an account. */
   public record Deposit(String account, long cents) implements Command {}
 
-  /** Moves money from one account to another, as far as it is there. */
+  /** Transfers money between two accounts. Fails if the payer's balance is too low. */
   public record Pay(String from, String to, long cents) implements Command {}
 
-  /** What an account holds. */
+  /** The balance of an account. */
   public record Balance(String account, long cents) {}
 
   private record State(Map<String, Long> cents) {}

@@ -15,13 +15,13 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 
 /**
- * Runs one replica of the {@link Accounts}, configured here rather than in a file, and has Ann pay
- * Ben. Start it again: it goes on where it was.
+ * Runs one replica of {@link Accounts}, configured in code, and makes a payment from Ann to Ben.
+ * The balances persist across runs.
  */
 public final class AccountsMain {
   private AccountsMain() {}
 
-  /** Takes the folder for its data, and where it listens: {@code data 127.0.0.1:7101}. */
+  /** Takes the data directory and the listen address: {@code data 127.0.0.1:7101}. */
   public static void main(String[] arguments) {
     run(Path.of(arguments[0]), arguments[1], System.out);
   }

@@ -5,8 +5,8 @@ package io.quorate.samples.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What changes a setting: the command, and the event that tells of it.
+ * A change to a setting, used both as the command and as the published event.
  *
- * @param value null: there is no such setting any more
+ * @param value the new value, or null to remove the setting
  */
 record Change(String service, String setting, @Nullable String value) {}

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration as services and operators have it. */
+/** The client that services and operators use to read, change and watch settings. */
 public final class ConfigClient implements AutoCloseable {
   private final ReplicatedLog log;
   private final Session session;
@@ -28,21 +28,20 @@ public final class ConfigClient implements AutoCloseable {
     return new ConfigClient(log, log.openSession().join());
   }
 
-  /** Changes a setting of a service; null: removes it. */
+  /** Changes a setting of a service. A null value removes the setting. */
   public void set(String service, String setting, @Nullable String value) {
     session.submit(Json.write(new Change(service, setting, value))).join();
   }
 
-  /** The settings of a service as they are now. */
+  /** Returns the current settings of a service. */
   public Settings read(String service) {
     byte[] query = service.getBytes(StandardCharsets.UTF_8);
     return Json.read(log.read(query, ReadConsistency.LINEARIZABLE).join(), Settings.class);
   }
 
   /**
-   * Hands over the settings as they are now, and again after each change, for as long as the thread
-   * is not interrupted. Whoever takes too long misses no last word, but maybe some on the way to
-   * it.
+   * Passes the current settings to the listener, and again after each change, until the thread is
+   * interrupted. A slow listener may miss intermediate values, but always receives the latest ones.
    */
   public void follow(String service, Consumer<Settings> listener) throws InterruptedException {
     while (true) {
@@ -58,7 +57,7 @@ public final class ConfigClient implements AutoCloseable {
           }
         }
       } catch (EventsGone tooSlow) {
-        // The changes are in the settings: begin again with these.
+        // Read the settings again. They include the missed changes.
       }
     }
   }

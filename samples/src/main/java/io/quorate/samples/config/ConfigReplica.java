@@ -7,16 +7,16 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import java.nio.file.Path;
 
-/** One replica of the configuration. */
+/** One replica of the configuration store. */
 public final class ConfigReplica {
   private ConfigReplica() {}
 
-  /** Takes the configuration and the node. */
+  /** Takes the configuration file and the node ID. */
   public static void main(String[] arguments) throws InterruptedException {
     QuorateConfig config = QuorateConfig.load(Path.of(arguments[0]), NodeId.of(arguments[1]));
     QuorateNode node = QuorateNode.start(config, new ConfigStore());
-    Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // SIGTERM: hands over and stops
+    Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
     System.out.println(node.config().node() + " runs");
-    Thread.currentThread().join(); // the replica has threads of its own; this one just waits
+    Thread.currentThread().join(); // the replica runs on its own threads
   }
 }

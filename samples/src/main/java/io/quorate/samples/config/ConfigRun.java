@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An operator changes the limits of two services over and over; each service must see every change
- * of its own once and in order, whoever is killed meanwhile.
+ * Runs the sample. An operator repeatedly changes the limits of two services. Each service must see
+ * each of its changes exactly once and in order, even if replicas are killed.
  */
 public final class ConfigRun {
   private static final int CHANGES_A_ROUND = 20;
@@ -21,7 +21,7 @@ public final class ConfigRun {
     this.run = run;
   }
 
-  /** Takes the folder of the sample and the options of {@code run.sh}. */
+  /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new ConfigRun(run).tell()));
   }

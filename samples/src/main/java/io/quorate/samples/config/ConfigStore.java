@@ -12,7 +12,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 
-/** The settings of all services. Publishes each change, and says how new its answers are. */
+/** A state machine that stores the settings of all services and publishes each change. */
 public final class ConfigStore implements StateMachine {
   private final All services = new All();
 
@@ -33,7 +33,7 @@ public final class ConfigStore implements StateMachine {
     return present == null ? new Settings(0, new TreeMap<>()) : present;
   }
 
-  /** Answers the name of a service with its settings, and the index up to which they are true. */
+  /** Returns the settings of the named service, and the index at which they were read. */
   @Override
   public byte[] query(byte[] service, QueryContext context) {
     Settings present = settings(new String(service, StandardCharsets.UTF_8));
@@ -42,7 +42,7 @@ public final class ConfigStore implements StateMachine {
 
   @Override
   public SnapshotSource capture() {
-    TreeMap<String, Settings> captured = new TreeMap<>(services); // settings never change
+    TreeMap<String, Settings> captured = new TreeMap<>(services); // Settings is never mutated
     return out -> Json.writeTo(out, captured);
   }
 

@@ -7,7 +7,7 @@ import io.quorate.node.QuorateClient;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A service that has its limit from the configuration, and prints it whenever it changes. */
+/** A service that reads its limit from the configuration store and prints every new value. */
 public final class Service {
   static final String LIMIT = "limit";
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /**
  * The settings of one service.
  *
- * @param index of the last command that they include
+ * @param index the index of the last command that the settings reflect
  */
 public record Settings(long index, TreeMap<String, String> values) {
   Settings after(Change change, long changeIndex) {

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Configuration that services watch: each learns of its changes at once, all of them, in
+ * Internal: A configuration store. Services watch it and receive all their changes promptly and in
  * order.
  *
  * <p>Starting point: {@link io.quorate.samples.config.ConfigClient}.

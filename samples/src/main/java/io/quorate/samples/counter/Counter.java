@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** A number that every command, whatever its bytes, raises by one. */
+/** A counter. Every command increments it by one, regardless of the command's content. */
 public final class Counter implements StateMachine {
   private long value;
 

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Runs one replica of the {@link Counter}, raises it three times and reads it. Start it again: it
- * goes on where it was.
+ * Runs one replica of the {@link Counter}, increments it three times and reads it. The value
+ * persists across runs.
  */
 public final class CounterMain {
   private CounterMain() {}

@@ -10,17 +10,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Commands, results and snapshots as JSON: equal records give equal bytes on every replica. */
+/**
+ * Encodes commands, results and snapshots as JSON. Equal records produce equal bytes on every
+ * replica.
+ */
 public final class Json {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
-          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET) // snapshots are not ours to close
+          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET) // the caller owns the stream
           .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
           .build();
 
   private Json() {}
 
-  /** A record, or a list of them, as bytes. */
+  /** Encodes a record or a list of records. */
   public static byte[] write(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -29,7 +32,9 @@ public final class Json {
     }
   }
 
-  /** The record that these bytes are; {@link IllegalArgumentException} if they are another one. */
+  /**
+   * Decodes a record. Throws {@link IllegalArgumentException} if the bytes do not match the type.
+   */
   public static <T> T read(byte[] bytes, Class<T> type) {
     try {
       return MAPPER.readValue(bytes, type);

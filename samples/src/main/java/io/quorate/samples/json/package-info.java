@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Internal: Records as bytes, for samples that are to be read. */
+/** Internal: JSON encoding of records, which keeps the samples readable. */
 @NullMarked
 package io.quorate.samples.json;
 

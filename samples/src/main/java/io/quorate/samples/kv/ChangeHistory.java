@@ -8,18 +8,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The latest changes, for those who watch; bounded in number and size. */
+/** The most recent changes, kept for watchers. The history is bounded in count and size. */
 final class ChangeHistory {
   static final int CHANGES_MAX = 8192;
   static final long CHARACTERS_MAX = 4L << 20;
 
-  /** A recovery skips about a million indexes for each second since the one before. */
+  /** A recovery skips about a million indexes per second elapsed since the previous recovery. */
   private static final long SKIPPED_MIN = 500_000;
 
   private final ArrayDeque<Change> changes = new ArrayDeque<>();
   private long characters;
 
-  /** Revision of the last change that was forgotten; 0: none was. */
+  /** Revision of the last evicted change, or 0 if there is none. */
   private long forgotten;
 
   void add(Change change) {
@@ -33,10 +33,10 @@ final class ChangeHistory {
   }
 
   /**
-   * Changes after {@code since}.
+   * Returns the changes after revision {@code since}.
    *
-   * @param last revision of the last command that the store has applied
-   * @param index of the last command of any kind that the replica has applied
+   * @param last the revision of the last command that the store has applied
+   * @param index the index of the last command of any kind that the replica has applied
    */
   Changes since(String prefix, long since, int limit, long last, long index) {
     List<Change> found = new ArrayList<>();
@@ -54,8 +54,8 @@ final class ChangeHistory {
   }
 
   /**
-   * Returns true if a position is among the indexes that a restore or a forced recovery has
-   * skipped: it is no revision of this store, and the next one is far away.
+   * Returns true if a restore or a forced recovery skipped this position. Such a position is not a
+   * revision of this store, and the next revision is far ahead of it.
    */
   private boolean isUndone(long position, long last, long index) {
     if (position == forgotten || position == last) {
@@ -69,7 +69,7 @@ final class ChangeHistory {
     return index - position >= SKIPPED_MIN;
   }
 
-  /** Everything that is kept, oldest first. */
+  /** Returns all retained changes, oldest first. */
   List<Change> all() {
     return List.copyOf(changes);
   }

@@ -12,23 +12,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map of which an unchanging view can be taken at once, whatever its size.
+ * A sorted map that provides immutable views without copying its contents.
  *
- * <p>While views are open the base is not touched: changes gather in a second map on top of it.
- * When the last view is closed they move down, a few with each further change, so that no single
- * change pays for all of them. Costs: taking a view is proportional to the changes still on top
- * (none, as a rule); a look-up searches two trees instead of one until these have moved down.
+ * <p>While a view is open, the base map is not modified and changes go to an overlay. After the
+ * last view is closed, each write merges a few overlay entries into the base, which spreads the
+ * cost. Creating a view takes time proportional to the size of the overlay, which is usually empty.
+ * Lookups search both trees until the overlay is merged.
  *
- * <p>One thread changes and reads the map; another one may read each view.
+ * <p>A single thread reads and writes the map. Each view may be read by another thread.
  *
- * @param <V> immutable values
+ * @param <V> the type of the values, which must be immutable
  */
 final class FreezableMap<V> {
   private static final int MOVED_WITH_EACH_CHANGE = 8;
 
   private final TreeMap<String, V> base = new TreeMap<>();
 
-  /** Changes on top of the base; empty means removed. */
+  /** The overlay. An empty value marks a removed key. */
   private final TreeMap<String, Optional<V>> top = new TreeMap<>();
 
   private final AtomicInteger openViews = new AtomicInteger();
@@ -43,7 +43,7 @@ final class FreezableMap<V> {
     return changed != null ? changed.orElse(null) : base.get(key);
   }
 
-  /** Sets or, with null, removes; returns what was there. */
+  /** Sets a key, or removes it if the value is null. Returns the previous value. */
   @Nullable V set(String key, @Nullable V value) {
     V previous = get(key);
     size += (value == null ? 0 : 1) - (previous == null ? 0 : 1);
@@ -57,12 +57,12 @@ final class FreezableMap<V> {
     return previous;
   }
 
-  /** Entries with keys from {@code first} on, ascending. */
+  /** Returns the entries from key {@code first} on, in ascending order. */
   Iterator<Map.Entry<String, V>> from(String first) {
     return new Merged<>(base.tailMap(first, true), top.tailMap(first, true));
   }
 
-  /** Takes a view of the present content; it must be closed. */
+  /** Returns a view of the current contents. The caller must close it. */
   View<V> view() {
     openViews.incrementAndGet();
     return new View<>(base, new TreeMap<>(top), openViews);
@@ -101,19 +101,19 @@ final class FreezableMap<V> {
       this.openViews = openViews;
     }
 
-    /** All entries, ascending. */
+    /** Returns all entries in ascending order. */
     Iterator<Map.Entry<String, V>> entries() {
       return new Merged<>(base, top);
     }
 
-    /** Lets the map change its base again; exactly once. */
+    /** Allows the map to modify its base again. Must be called exactly once. */
     @Override
     public void close() {
       openViews.decrementAndGet();
     }
   }
 
-  /** The base with the changes on top of it, in one ascending order. */
+  /** Iterates over the base and the overlay, merged in ascending order. */
   private static final class Merged<V> implements Iterator<Map.Entry<String, V>> {
     private final Iterator<Map.Entry<String, V>> lower;
     private final Iterator<Map.Entry<String, Optional<V>>> upper;

@@ -15,9 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value store as its users call it. Writes go through a session: each takes effect once,
- * whatever is retried. Safe for several threads; futures end with a value or a {@link
- * io.quorate.api.error.ConsensusException}, or {@link KvRefused} when the store said no.
+ * A client of the key-value store. Writes go through a session, so each takes effect once despite
+ * retries.
+ *
+ * <p>This class is thread-safe. Futures fail with a {@link
+ * io.quorate.api.error.ConsensusException}, or with {@link KvRefused} if the store rejects the
+ * request.
  */
 public final class KvClient implements AutoCloseable {
   private final ReplicatedLog log;
@@ -28,17 +31,17 @@ public final class KvClient implements AutoCloseable {
     this.session = session;
   }
 
-  /** Uses a log and one of its sessions; closes the session only. */
+  /** Creates a client for an existing session. Closing it closes the session, but not the log. */
   public static KvClient of(ReplicatedLog log, Session session) {
     return new KvClient(log, session);
   }
 
-  /** Only reads, and so needs no session. */
+  /** Creates a read-only client, which needs no session. */
   public static KvClient reading(ReplicatedLog log) {
     return new KvClient(log, null);
   }
 
-  /** Opens a session of its own. */
+  /** Creates a client with a new session. */
   public static CompletableFuture<KvClient> open(ReplicatedLog log) {
     return log.openSession().thenApply(session -> new KvClient(log, session));
   }
@@ -53,7 +56,10 @@ public final class KvClient implements AutoCloseable {
     return submit(new KvCommand.Delete(key), Written.class);
   }
 
-  /** Sets a key if it has the expected value; empty: if it does not exist. */
+  /**
+   * Sets a key if it has the expected value. An empty {@code expected} requires the key to be
+   * absent.
+   */
   public CompletableFuture<Swap> compareAndSet(
       String key, Optional<String> expected, String value) {
     return submit(new KvCommand.CompareAndSet(key, expected, value), Swap.class);
@@ -65,17 +71,17 @@ public final class KvClient implements AutoCloseable {
         .thenApply(KvResult.Sum::value);
   }
 
-  /** Puts one line of a load into the store, see {@link KvCommand.LoadLine}. */
+  /** Writes one line of a bulk load. See {@link KvCommand.LoadLine}. */
   public CompletableFuture<KvResult.Loaded> loadLine(KvCommand.LoadLine line) {
     return submit(line, KvResult.Loaded.class);
   }
 
-  /** Ends a load: the store forgets how far it came. */
+  /** Ends a bulk load and discards its progress record. */
   public CompletableFuture<KvResult.Loaded> endLoad(String load) {
     return submit(new KvCommand.EndLoad(load), KvResult.Loaded.class);
   }
 
-  /** How many lines of a load are in the store. */
+  /** Returns the number of lines of a bulk load that have been applied. */
   public CompletableFuture<Long> loadedLines(String load) {
     return ask(
             new KvQuery.LoadProgress(load), ReadConsistency.LINEARIZABLE, KvResult.Progress.class)

@@ -4,7 +4,7 @@ package io.quorate.samples.kv;
 
 import java.util.Optional;
 
-/** What changes the store. The numbers of the kinds are part of the log format. */
+/** A command that changes the store. The numeric type tags are part of the log format. */
 public sealed interface KvCommand {
 
   /** Sets a key to a value. */
@@ -14,25 +14,25 @@ public sealed interface KvCommand {
   record Delete(String key) implements KvCommand {}
 
   /**
-   * Sets a key if it has the expected value now.
+   * Sets a key if it has the expected value.
    *
-   * @param expected empty: the key must not exist
+   * @param expected the expected value, or empty if the key must not exist
    */
   record CompareAndSet(String key, Optional<String> expected, String value) implements KvCommand {}
 
-  /** Adds to the whole number that is a key's value; a missing key counts as 0. */
+  /** Adds to the integer value of a key. A missing key counts as 0. */
   record Increment(String key, long delta) implements KvCommand {}
 
   /**
-   * Sets a key as one line of a load. Lines are applied in order and once each, whatever is sent
-   * again and by whom, since the store remembers how far each load came.
+   * Sets a key as one line of a bulk load. The store tracks the progress of each load, so lines are
+   * applied once and in order, even if any client resends them.
    *
-   * @param load name of the load, the same when it is resumed
-   * @param line from 1, without gaps
+   * @param load the name of the load, which must stay the same when it is resumed
+   * @param line the line number, consecutive from 1
    */
   record LoadLine(String load, long line, String key, String value) implements KvCommand {}
 
-  /** Forgets how far a load came: it is complete. */
+  /** Discards the progress record of a completed load. */
   record EndLoad(String load) implements KvCommand {}
 
   /** Encodes a command; equal commands give equal bytes. */
@@ -51,7 +51,7 @@ public sealed interface KvCommand {
     return out.toBytes();
   }
 
-  /** Decodes a command; throws {@link IllegalArgumentException} on anything else. */
+  /** Decodes a command. Throws {@link IllegalArgumentException} if the input is malformed. */
   static KvCommand decode(byte[] bytes) {
     WireReader in = new WireReader(bytes);
     int kind = in.kind();

@@ -2,31 +2,31 @@
 
 package io.quorate.samples.kv;
 
-/** What asks the store and changes nothing. */
+/** A read-only request to the store. */
 public sealed interface KvQuery {
 
-  /** Asks for one key. */
+  /** Reads one key. */
   record Get(String key) implements KvQuery {}
 
   /**
-   * Asks for keys in ascending order of their characters.
+   * Reads keys in lexicographic order.
    *
-   * @param prefix only keys that begin so; empty: all
-   * @param after only keys after this one; empty: from the first
-   * @param limit most keys in the answer
+   * @param prefix the required key prefix, or empty for all keys
+   * @param after the key after which to start, or empty to start at the first key
+   * @param limit the maximum number of keys to return
    */
   record Scan(String prefix, String after, int limit) implements KvQuery {}
 
   /**
-   * Asks for changes, oldest first.
+   * Reads changes, oldest first.
    *
-   * @param prefix only of keys that begin so; empty: all
-   * @param since only changes with a higher revision
-   * @param limit most changes in the answer
+   * @param prefix the required key prefix, or empty for all keys
+   * @param since the revision after which to start
+   * @param limit the maximum number of changes to return
    */
   record ChangesSince(String prefix, long since, int limit) implements KvQuery {}
 
-  /** Asks how far a load came. */
+  /** Reads the progress of a bulk load. */
   record LoadProgress(String load) implements KvQuery {}
 
   /** Encodes a query. */
@@ -42,7 +42,7 @@ public sealed interface KvQuery {
     return out.toBytes();
   }
 
-  /** Decodes a query; throws {@link IllegalArgumentException} on anything else. */
+  /** Decodes a query. Throws {@link IllegalArgumentException} if the input is malformed. */
   static KvQuery decode(byte[] bytes) {
     WireReader in = new WireReader(bytes);
     int kind = in.kind();

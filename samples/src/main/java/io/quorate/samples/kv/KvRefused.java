@@ -2,11 +2,11 @@
 
 package io.quorate.samples.kv;
 
-/** The store was asked for something that it does not do; nothing was changed. */
+/** Thrown when the store rejects a request. The request had no effect. */
 public final class KvRefused extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Says in one sentence why. */
+  /** Creates an exception with a one-sentence reason. */
   public KvRefused(String message) {
     super(message, null, false, false);
   }

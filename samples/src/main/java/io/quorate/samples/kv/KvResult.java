@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What the store answers. A revision is the index of the command that made it. */
+/** The result of a command or query. A revision is the index of the command that made a change. */
 public sealed interface KvResult {
 
   /** A key with its value and the revision that set it. */
@@ -15,7 +15,7 @@ public sealed interface KvResult {
 
   /** A change of one key; {@code value} is empty when it was removed. */
   record Change(long revision, String key, Optional<String> value) {
-    /** As the store publishes it: the revision is the index of the event. */
+    /** Decodes an event published by the store. The event's index becomes the revision. */
     public static Change of(Event event) {
       WireReader in = new WireReader(event.payload());
       Change change = new Change(event.index(), in.text(), in.optionalText());
@@ -28,38 +28,40 @@ public sealed interface KvResult {
     }
   }
 
-  /** A put or a delete was done; {@code existed}: the key had a value before. */
+  /** The result of a put or delete. {@code existed} is true if the key had a value before. */
   record Written(long revision, boolean existed) implements KvResult {}
 
-  /** A conditional write was done or not; {@code current} is the value afterwards. */
+  /** The result of a compare-and-set. {@code current} is the value after the command. */
   record Swap(boolean swapped, long revision, Optional<String> current) implements KvResult {}
 
   /** The number after an increment. */
   record Sum(long revision, long value) implements KvResult {}
 
-  /** The line of a load is in the store; {@code repeated}: it was before. */
+  /**
+   * The result of a load command. {@code repeated} is true if the line had already been applied.
+   */
   record Loaded(long line, boolean repeated) implements KvResult {}
 
-  /** Nothing was changed; one sentence says why. */
+  /** A rejection with a one-sentence reason. The request had no effect. */
   record Refused(String why) implements KvResult {}
 
-  /** The key asked for, if it exists. */
+  /** The requested item, if it exists. */
   record Found(Optional<Item> item) implements KvResult {}
 
-  /** Keys in ascending order; {@code more}: there are further ones after the last. */
+  /** A page of items in ascending key order. {@code more} is true if further keys follow. */
   record Page(List<Item> items, boolean more) implements KvResult {}
 
   /**
-   * Changes, oldest first.
+   * A page of changes, oldest first.
    *
-   * @param upTo ask for changes since this revision next
-   * @param last revision of the last command that the answering replica has applied
-   * @param lost changes after the revision asked for are no longer kept, or a recovery has undone
-   *     that revision: read the keys anew
+   * @param upTo the revision to pass as {@code since} in the next query
+   * @param last the revision of the last command that the responding replica has applied
+   * @param lost true if changes after the requested revision were evicted, or a recovery has undone
+   *     that revision; the caller must then read the keys again
    */
   record Changes(List<Change> changes, long upTo, long last, boolean lost) implements KvResult {}
 
-  /** How many lines of a load are in the store. */
+  /** The number of lines of a bulk load that have been applied. */
   record Progress(long lines) implements KvResult {}
 
   /** Encodes a result; equal results give equal bytes. */
@@ -90,7 +92,7 @@ public sealed interface KvResult {
     return out.toBytes();
   }
 
-  /** Decodes a result; throws {@link IllegalArgumentException} on anything else. */
+  /** Decodes a result. Throws {@link IllegalArgumentException} if the input is malformed. */
   static KvResult decode(byte[] bytes) {
     WireReader in = new WireReader(bytes);
     int kind = in.kind();

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The store as one stream. Equal states give equal bytes.
+ * A snapshot of the store. Equal states produce equal bytes.
  *
  * <pre>
  * items   1, key, value, revision; repeated; 0
@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * revision
  * </pre>
  *
- * <p>Numbers are big-endian of 8 bytes, counts of 4; texts are UTF-8 with their length in front.
+ * <p>Numbers take 8 bytes and counts 4, both big-endian. Strings are length-prefixed UTF-8.
  */
 record KvSnapshot(
     FreezableMap.View<Versioned> items,
@@ -39,7 +39,7 @@ record KvSnapshot(
     long revision)
     implements SnapshotSource {
 
-  /** What a snapshot held. */
+  /** The decoded contents of a snapshot. */
   record Content(
       FreezableMap<Versioned> items,
       List<Change> changes,

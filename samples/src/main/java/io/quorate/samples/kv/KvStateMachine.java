@@ -22,27 +22,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted key-value store. Every change carries a revision: the index of its command. It is also
- * published, see {@link Change#of}.
+ * A sorted key-value store. Every change has a revision, which is the index of its command, and is
+ * published as an event (see {@link Change#of}).
  *
- * <p>Snapshots cost no pause: {@link #capture} takes a view of the sorted map at once and copies
- * the change history (at most {@value ChangeHistory#CHANGES_MAX} references); changes made while it
- * is written cost a second tree look-up each, see {@link FreezableMap}.
+ * <p>Snapshots do not pause the store. {@link #capture} takes a view of the map and copies the
+ * change history (at most {@value ChangeHistory#CHANGES_MAX} references). While the snapshot is
+ * being written, each change costs one extra tree lookup (see {@link FreezableMap}).
  */
 public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResult, KvQuery> {
-  /** Most keys, or changes, in one answer. */
+  /** Maximum number of keys or changes in one result. */
   public static final int ANSWER_ITEMS_MAX = 1000;
 
-  /** Characters after which an answer ends, so that it fits into one message. */
+  /** Number of characters after which a result is cut off, so that it fits in one message. */
   static final int ANSWER_CHARACTERS_MAX = 256 << 10;
 
-  /** Loads remembered at a time; beyond it the one that was quiet for longest is forgotten. */
+  /** Maximum number of tracked loads. Beyond it, the least recently active load is evicted. */
   static final int LOADS_MAX = 1000;
 
   /** A value and the revision that set it. */
   record Versioned(String value, long revision) {}
 
-  /** How far a load came, and when it last moved. */
+  /** The progress of a load, and the revision at which it last advanced. */
   record Load(long lines, long revision) {}
 
   private static final Codec<KvCommand> COMMANDS = codec(KvCommand::encode, KvCommand::decode);
@@ -86,7 +86,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     return QUERIES;
   }
 
-  /** Number of keys. */
+  /** Returns the number of keys. */
   public int size() {
     return items.size();
   }
@@ -178,7 +178,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     return before;
   }
 
-  /** Revision, and the sum of a hash of each item, which a change keeps up to date. */
+  /** Returns the revision and the sum of all item hashes, which is maintained incrementally. */
   @Override
   public byte[] digest() {
     return ByteBuffer.allocate(2 * Long.BYTES).putLong(revision).putLong(itemsDigest).array();
@@ -188,7 +188,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     if (item == null) {
       return 0;
     }
-    // The language says what the hash of a String is: equal on all JVMs.
+    // String.hashCode is specified, so it is the same on all JVMs.
     long both = (long) key.hashCode() << 32 ^ item.value().hashCode();
     long mixed = (both ^ item.revision() * 0x9E3779B97F4A7C15L) * 0xBF58476D1CE4E5B9L;
     return (mixed ^ mixed >>> 29) * 0x94D049BB133111EBL;

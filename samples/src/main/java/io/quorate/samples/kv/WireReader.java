@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Reads what {@link WireWriter} wrote; throws {@link IllegalArgumentException} on anything else.
+ * Reads the format of {@link WireWriter}. Malformed input causes an {@link
+ * IllegalArgumentException}.
  */
 final class WireReader {
   private final byte[] bytes;

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Appends fields to a growing array: zigzag varints, and UTF-8 with its length in front. */
+/** Appends zigzag varints and length-prefixed UTF-8 strings to a growing array. */
 final class WireWriter {
   private byte[] bytes = new byte[64];
   private int length;

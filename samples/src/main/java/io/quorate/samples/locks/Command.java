@@ -5,7 +5,7 @@ package io.quorate.samples.locks;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/** What changes locks. The names of the kinds are part of the log format. */
+/** A command of the lock service. The type names are part of the log format. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "do")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Command.Acquire.class, name = "acquire"),
@@ -13,15 +13,18 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
   @JsonSubTypes.Type(value = Command.Release.class, name = "release")
 })
 sealed interface Command {
-  /** Which one. */
+  /** Returns the name of the lock. */
   String lock();
 
-  /** Answered with the token of the new lease, or with 0: somebody has it. */
+  /** Acquires a lock. The result is the new lease's token, or 0 if the lock is held. */
   record Acquire(String lock, long millis) implements Command {}
 
-  /** Has a lease last so long from now on; answered with 0 if it is over. */
+  /** Extends a lease to {@code millis} from now. The result is 0 if the lease has already ended. */
   record Renew(String lock, long token, long millis) implements Command {}
 
-  /** Ends a lease; so does the timer when its time is over. Answered with 0 if it was. */
+  /**
+   * Ends a lease. Also submitted by the expiry timer. The result is 0 if the lease had already
+   * ended.
+   */
   record Release(String lock, long token) implements Command {}
 }

@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 
 /**
- * Locks as their users have them.
+ * A client of the lock service.
  *
  * <pre>{@code
  * try (LockClient.Lease lease = locks.acquire("report", Duration.ofSeconds(10))) {
- *   storage.write(lease.token(), text); // which refuses tokens lower than it has seen
+ *   storage.write(lease.token(), text); // the storage rejects stale tokens
  * }
  * }</pre>
  */
@@ -37,13 +37,14 @@ public final class LockClient implements AutoCloseable {
   }
 
   /**
-   * Waits until the lock is free and takes it.
+   * Waits until the lock is free and acquires it.
    *
-   * @param time after which it passes to others when this process is gone; renewed until then
+   * @param time the lease duration; the lease is renewed automatically, and expires after this time
+   *     if the process dies
    */
   public Lease acquire(String lock, Duration time) throws InterruptedException {
     while (true) {
-      // A look costs the group next to nothing, a command goes through the log.
+      // Read first, because a read is much cheaper than a command in the log.
       if (holder(lock) == 0) {
         long token = submit(new Command.Acquire(lock, time.toMillis()));
         if (token > 0) {
@@ -63,15 +64,16 @@ public final class LockClient implements AutoCloseable {
     return Json.read(session.submit(Json.write(command)).join().result(), Long.class);
   }
 
-  /** Ends the session; leases end when they are closed, or by their time. */
+  /** Closes the session. Leases remain until they are closed or expire. */
   @Override
   public void close() {
     session.close();
   }
 
   /**
-   * A lock that was taken. That it still is cannot be known: this process may stand still between a
-   * look and what it does next. So show the token to whatever the lock protects.
+   * An acquired lock. The holder can never be sure that it still holds the lock, because the
+   * process may pause between a check and its next action. Always pass the token to the protected
+   * resource.
    */
   public final class Lease implements AutoCloseable {
     private final String lock;
@@ -86,7 +88,7 @@ public final class LockClient implements AutoCloseable {
       this.renewal = Thread.ofVirtual().start(this::renew);
     }
 
-    /** Higher than that of every earlier lease. */
+    /** Returns the fencing token, which is higher than that of every earlier lease. */
     public long token() {
       return token;
     }
@@ -97,15 +99,15 @@ public final class LockClient implements AutoCloseable {
           Thread.sleep(time.dividedBy(3));
         } while (submit(new Command.Renew(lock, token, time.toMillis())) > 0);
       } catch (InterruptedException e) {
-        // it is closed
+        // The lease was closed.
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof ConsensusException)) {
           throw e;
-        } // otherwise the group cannot be reached, and the lease ends by its time
+        } // otherwise the group is unreachable, and the lease will expire
       }
     }
 
-    /** Gives the lock back. */
+    /** Releases the lock. */
     @Override
     public void close() {
       renewal.interrupt();

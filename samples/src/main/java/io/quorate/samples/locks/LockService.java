@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 
 /**
- * Who has which lock: the token of its lease. Tokens are positions in the log, so a later lease has
- * a higher one, whatever happened to the lock meanwhile. A timer ends each lease.
+ * A state machine that maps each held lock to the token of its lease. Tokens are log indexes, so a
+ * later lease always has a higher token. A timer expires each lease.
  */
 public final class LockService implements StateMachine {
   private final TreeMap<String, Long> tokens = new TreeMap<>();
@@ -49,7 +49,7 @@ public final class LockService implements StateMachine {
     return token;
   }
 
-  /** Answers the name of a lock with the token of its lease, or with 0: it is free. */
+  /** Returns the current token of the named lock, or 0 if the lock is free. */
   @Override
   public byte[] query(byte[] lock) {
     return Json.write(tokens.getOrDefault(new String(lock, StandardCharsets.UTF_8), 0L));

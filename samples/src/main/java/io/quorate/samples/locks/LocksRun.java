@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two writers and one lock. The one that has it is stopped in the middle, the lock passes to the
- * other, and when the first goes on, its write comes too late and must be refused.
+ * Runs the sample with two writers and one lock. The holder is paused until the lock passes to the
+ * other writer. When it resumes, its stale write must be rejected.
  */
 public final class LocksRun {
   private static final String LOCK = "report";
@@ -21,7 +21,7 @@ public final class LocksRun {
     this.run = run;
   }
 
-  /** Takes the folder of the sample and the options of {@code run.sh}. */
+  /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new LocksRun(run).tell()));
   }
@@ -55,7 +55,7 @@ public final class LocksRun {
     long early = Long.parseLong(first.line());
     first.pause();
     run.say("%s has the lock with token %s; stopped it".formatted(first.name(), early));
-    first.tell("late " + text); // it reads this when it goes on
+    first.tell("late " + text); // read when the process resumes
     if (run.options().chaos()) {
       run.say("killed the leader, " + replicas.killLeader());
       replicas.startMissing();

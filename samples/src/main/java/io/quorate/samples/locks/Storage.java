@@ -10,8 +10,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a lock protects: a text that only its holder is to write. It knows nothing of locks, but
- * refuses a writer whose token is lower than one that it has seen. That is the fence.
+ * The protected resource: a text that only the lock holder may write. The storage does not know
+ * about locks. It fences stale holders by rejecting any token below the highest it has seen.
  */
 final class Storage implements AutoCloseable {
   private final HttpServer server;

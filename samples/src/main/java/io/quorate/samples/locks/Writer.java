@@ -17,8 +17,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A process that writes to the storage while it has the lock. For each line that names a lock it
- * takes the lock and prints its token; what the next line says it writes, and prints the answer.
+ * A process that writes to the storage under a lock. It reads a lock name from standard input,
+ * acquires the lock and prints the token. It then writes the next input line to the storage, prints
+ * the outcome, and repeats.
  */
 public final class Writer {
   private static final Duration LEASE = Duration.ofSeconds(2);
@@ -42,8 +43,8 @@ public final class Writer {
           if (text == null) {
             return;
           }
-          // Here it has the lock, as far as it knows. To look once more would not help: it may
-          // stand still right behind the look.
+          // The lease may have expired by now. Checking again would not help, because the process
+          // could pause right after the check.
           HttpRequest write =
               HttpRequest.newBuilder(storage)
                   .header("Fencing-Token", Long.toString(lease.token()))

@@ -1,12 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Locks that are leased for a time, each with a fencing token by which others can tell
- * who had it last.
+ * Internal: A lock service with leases, and fencing tokens that identify the latest holder.
  *
- * <p>Starting points: {@link io.quorate.samples.locks.LockService}, what is replicated; {@link
- * io.quorate.samples.locks.LockClient}, what its users call; {@link
- * io.quorate.samples.locks.Storage}, what the tokens are for.
+ * <p>Starting points: {@link io.quorate.samples.locks.LockService} (the state machine), {@link
+ * io.quorate.samples.locks.LockClient}, and {@link io.quorate.samples.locks.Storage}, which checks
+ * the tokens.
  */
 @NullMarked
 package io.quorate.samples.locks;

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Lays what customers were told and what the provider charged beside what the group knows. */
+/** Compares the responses to customers and the provider's charges with the replicated state. */
 final class Audit {
   private Audit() {}
 
   /**
-   * Returns what does not fit together, a sentence each.
+   * Returns one sentence for each inconsistency.
    *
-   * @param told the last that the customer of each order heard of it
-   * @param orders of the group
-   * @param ledger of the provider
+   * @param told the last state of each order that was reported to its customer
+   * @param orders the orders in the replicated state
+   * @param ledger the provider's ledger
    */
   static List<String> faults(
       Map<String, State> told, Map<String, Order> orders, List<Ledger.Line> ledger) {

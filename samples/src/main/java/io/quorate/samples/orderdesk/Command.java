@@ -5,7 +5,7 @@ package io.quorate.samples.orderdesk;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/** What changes orders. The names of the kinds are part of the log format. */
+/** A command that changes an order. The type names are part of the log format. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "do")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Command.Reserve.class, name = "reserve"),
@@ -15,21 +15,21 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
   @JsonSubTypes.Type(value = Command.Declined.class, name = "declined")
 })
 public sealed interface Command {
-  /** Of which order. */
+  /** Returns the order ID. */
   String order();
 
-  /** From customers: hold it for me. */
+  /** Reserves an order. Submitted by the customer. */
   record Reserve(String order, long cents, long holdMillis) implements Command {}
 
-  /** From customers: I take it. */
+  /** Accepts a reserved order. Submitted by the customer. */
   record Accept(String order) implements Command {}
 
-  /** From the timer. */
+  /** Expires a reservation. Submitted by its timer. */
   record Expire(String order) implements Command {}
 
-  /** The provider's answer: yes. */
+  /** Records that the provider charged for the order. */
   record Paid(String order, String receipt) implements Command {}
 
-  /** The provider's answer: no. */
+  /** Records that the provider declined the payment. */
   record Declined(String order) implements Command {}
 }

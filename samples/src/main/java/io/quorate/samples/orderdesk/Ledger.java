@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the payment provider did, in a file of its own: a line for each request, {@code charged} or,
- * if it knew the key already, {@code repeated}.
+ * The payment provider's ledger file. Each request adds one line, marked {@code charged}, or {@code
+ * repeated} if its key was already known.
  */
 final class Ledger {
-  /** One line: word, key, order, cents. */
+  /** A ledger line: outcome, idempotency key, order ID and amount. */
   record Line(boolean charged, String key, String order, long cents) {
     static Line parse(String line) {
       String[] words = line.split(" ");
@@ -49,7 +49,7 @@ final class Ledger {
     return lines;
   }
 
-  /** Charges for an order, once for each key; returns the receipt, which is the same each time. */
+  /** Charges for an order at most once per key. Repeated calls return the same receipt. */
   synchronized String charge(String key, Order order) throws IOException {
     boolean known = charges.containsKey(key);
     Line line = new Line(!known, key, order.id(), order.cents());

@@ -3,25 +3,25 @@
 package io.quorate.samples.orderdesk;
 
 /**
- * An order as the group knows it.
+ * An order in the replicated state.
  *
- * @param id chosen by the customer
- * @param heldUntilNanos consensus time at which it expires unless it is accepted before
- * @param receipt of the payment provider; empty until it is paid
+ * @param id the order ID, chosen by the customer
+ * @param heldUntilNanos the consensus time at which the order expires unless it has been accepted
+ * @param receipt the payment provider's receipt, or empty until the order is paid
  */
 public record Order(String id, long cents, State state, long heldUntilNanos, String receipt) {
 
-  /** How far it is. */
+  /** The life cycle of an order. */
   public enum State {
     /** Held for the customer. */
     RESERVED,
     /** Not accepted in time. */
     EXPIRED,
-    /** The customer wants it; the payment is under way. */
+    /** Accepted by the customer. The payment is in progress. */
     ACCEPTED,
     /** The provider has charged for it. */
     PAID,
-    /** The provider will not charge for it. */
+    /** The provider declined the payment. */
     DECLINED
   }
 
@@ -33,7 +33,10 @@ public record Order(String id, long cents, State state, long heldUntilNanos, Str
     return new Order(id, cents, State.PAID, heldUntilNanos, by);
   }
 
-  /** As it is at a time: expired the moment that its time is over, though no timer fired yet. */
+  /**
+   * Returns the order as of the given time. It expires at its deadline, even before the timer
+   * fires.
+   */
   Order at(long timeNanos) {
     return state == State.RESERVED && timeNanos >= heldUntilNanos ? with(State.EXPIRED) : this;
   }

@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The orders. Each command is answered with the order as it is then; one that comes too late, or
- * twice, changes nothing.
+ * A state machine for orders. Each command returns the updated order. Late and duplicate commands
+ * have no effect.
  */
 public final class OrderDesk implements StateMachine {
   /** Type of the effects that charge for an order. */
   public static final String PAYMENTS = "payments";
 
-  /** Most orders in an answer. */
+  /** Maximum number of orders in a query result. */
   public static final int PAGE = 1000;
 
   private final TreeMap<String, Order> orders = new TreeMap<>();
 
-  /** Asks for the first orders whose ids come after this one. */
+  /** A query for the next page of orders after the given ID. */
   public record Page(String after) {}
 
   @Override
@@ -66,7 +66,7 @@ public final class OrderDesk implements StateMachine {
       case Command.Paid paid when order.state() == State.ACCEPTED -> order.paid(paid.receipt());
       case Command.Declined declined when order.state() == State.ACCEPTED ->
           order.with(State.DECLINED);
-      default -> order; // an order that expired is so by its time, see Order.at
+      default -> order; // Order.at has already handled expiry
     };
   }
 

@@ -34,14 +34,14 @@ public final class OrderDeskReplica {
         QuorateNode.builder(config, new OrderDesk())
             .effects(OrderDesk.PAYMENTS, payments(URI.create(arguments[2])), PATIENT)
             .start();
-    Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // SIGTERM: hands over and stops
+    Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
     System.out.println(node.config().node() + " runs");
-    Thread.currentThread().join(); // the replica has threads of its own; this one just waits
+    Thread.currentThread().join(); // the replica runs on its own threads
   }
 
   /**
-   * Charges for orders. The provider is asked again, by this replica or another one, when nobody
-   * knows what became of the first time; the key of the request tells it that it is the same one.
+   * Returns the handler that charges for orders. If the outcome of a request is unknown, this
+   * replica or another one retries it. The idempotency key lets the provider detect the duplicate.
    */
   private static EffectHandler payments(URI provider) {
     HttpClient client = HttpClient.newHttpClient();

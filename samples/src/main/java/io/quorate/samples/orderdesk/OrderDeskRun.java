@@ -23,7 +23,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Customers order, the leader and the provider are killed, and in the end the books must agree. */
+/**
+ * Runs the sample. Customers place orders while the leader and the provider are killed. At the end,
+ * orders and charges must match.
+ */
 public final class OrderDeskRun {
   private static final int CUSTOMERS = 8;
   private static final int ORDERS_BETWEEN_KILLS = 100;
@@ -42,7 +45,7 @@ public final class OrderDeskRun {
     this.port = run.freePort();
   }
 
-  /** Takes the folder of the sample and the options of {@code run.sh}. */
+  /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new OrderDeskRun(run).tell()));
   }
@@ -88,7 +91,7 @@ public final class OrderDeskRun {
     return provider;
   }
 
-  /** Orders one thing after the other, and leaves every fourth to expire. */
+  /** Places orders in a loop, and lets every fourth one expire. */
   private void order(ReplicatedLog log, String name) {
     try (Session session = log.openSession().join()) {
       for (int i = 1; !closing; i++) {

@@ -16,8 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Somebody else's service, as they are: it refuses for no reason, charges and forgets to answer,
- * and takes its time. But it keeps its promise to charge once for each {@code Idempotency-Key}.
+ * An unreliable external service. It randomly rejects requests, charges without responding, or
+ * responds slowly. It does guarantee at most one charge per {@code Idempotency-Key}.
  */
 public final class PaymentProvider {
   private static final long MOST_CENTS = 95_000;
@@ -28,7 +28,7 @@ public final class PaymentProvider {
     this.ledger = ledger;
   }
 
-  /** Takes the port to listen at and the file of its ledger. */
+  /** Takes the listen port and the ledger file. */
   public static void main(String[] arguments) throws IOException {
     PaymentProvider provider = new PaymentProvider(Ledger.open(Path.of(arguments[1])));
     InetSocketAddress address =
@@ -51,7 +51,7 @@ public final class PaymentProvider {
     } else {
       String receipt = ledger.charge(key, order);
       if (mood == 1) {
-        exchange.close(); // charged, but nobody is told
+        exchange.close(); // charged, but no response is sent
       } else {
         if (mood == 2) {
           Run.pause(Duration.ofMillis(500));

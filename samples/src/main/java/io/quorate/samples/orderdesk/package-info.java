@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Orders that are held for a while, accepted, and paid through a provider that is not to
- * be relied on: timers and effects.
+ * Internal: A sample of timers and effects. Orders are reserved, accepted, and paid through an
+ * unreliable provider.
  *
- * <p>Starting points: {@link io.quorate.samples.orderdesk.OrderDesk}, what is replicated; {@link
- * io.quorate.samples.orderdesk.OrderDeskReplica}, how it is started.
+ * <p>Starting points: {@link io.quorate.samples.orderdesk.OrderDesk} (the state machine) and {@link
+ * io.quorate.samples.orderdesk.OrderDeskReplica}, which starts it.
  */
 @NullMarked
 package io.quorate.samples.orderdesk;

@@ -5,10 +5,10 @@ package io.quorate.samples.queue;
 import java.util.List;
 
 /**
- * How full the queue is.
+ * Statistics of the queue.
  *
- * @param messages all but dead letters
- * @param receivable those that would be received now
- * @param deadLetters the bodies of the first ones
+ * @param messages the number of messages, excluding dead letters
+ * @param receivable the number of messages that can be received now
+ * @param deadLetters the bodies of the first dead letters
  */
 public record Attributes(int messages, int receivable, List<String> deadLetters) {}

@@ -5,7 +5,7 @@ package io.quorate.samples.queue;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/** What changes the queue. The names of the kinds are part of the log format. */
+/** A command that changes the queue. The type names are part of the log format. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "do")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Command.Send.class, name = "send"),
@@ -16,21 +16,24 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
   @JsonSubTypes.Type(value = Command.Forget.class, name = "forget")
 })
 sealed interface Command {
-  /** Answered with the id of the message, or of the earlier one with this deduplication id. */
+  /** Sends a message. The result is its ID, or the original's ID if it is a duplicate. */
   record Send(String group, String deduplicationId, String body) implements Command {}
 
-  /** Answered with up to so many messages, which nobody else gets for this time. */
+  /** Receives up to {@code most} messages and hides them for the visibility timeout. */
   record Receive(int most, long visibilityMillis) implements Command {}
 
-  /** Answered with whether the receipt was still good; so is the next one. */
+  /** Deletes a message. The result is true if the receipt was still valid. */
   record Delete(Message.Receipt receipt) implements Command {}
 
-  /** Keeps a message for this time from now on; 0 gives it back. */
+  /**
+   * Restarts the visibility timeout; 0 releases the message. The result is true if the receipt was
+   * still valid.
+   */
   record ChangeVisibility(Message.Receipt receipt, long visibilityMillis) implements Command {}
 
-  /** From the timer: a visibility timeout is over. */
+  /** Submitted by a timer when a visibility timeout expires. */
   record Reappear(Message.Receipt receipt) implements Command {}
 
-  /** From the timer: the deduplication interval is over. */
+  /** Submitted by a timer when a deduplication interval ends. */
   record Forget(String deduplicationId) implements Command {}
 }

@@ -14,16 +14,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What producers and workers saw, by the clock of this process, and whether it can be. */
+/** Records what producers and workers observe, timed by the local clock, and checks it. */
 final class Diary {
-  /** Clocks and consensus time may run apart by so much. */
+  /** Tolerance factor for drift between the local clock and consensus time. */
   private static final double RATE = 0.99;
 
   /**
-   * A message that came.
+   * A received message.
    *
-   * @param askedNanos when the worker asked for it
-   * @param gotNanos when it had it
+   * @param askedNanos when the worker sent the request
+   * @param gotNanos when the worker got the response
    */
   record Received(Message message, long askedNanos, long gotNanos) {}
 
@@ -62,7 +62,7 @@ final class Diary {
     return receives.get();
   }
 
-  /** Returns what must not be, a sentence each. */
+  /** Returns one sentence for each violation. */
   List<String> faults(Set<String> deadLetters) {
     List<String> faults = new ArrayList<>();
     sent.forEach((id, body) -> {

@@ -5,14 +5,17 @@ package io.quorate.samples.queue;
 /**
  * A message in the queue.
  *
- * @param id given by the queue; later messages have higher ones
- * @param group whose messages are received in order, one at a time; empty: in no group
- * @param receiveCount how often it was received
- * @param inFlight whether somebody has it and its visibility timeout is not over
+ * @param id the ID, assigned by the queue in increasing order
+ * @param group the message group, or empty for none; the messages of a group are received in order,
+ *     one at a time
+ * @param receiveCount the number of times the message was received
+ * @param inFlight whether the message was received and its visibility timeout has not expired
  */
 public record Message(long id, String group, String body, int receiveCount, boolean inFlight) {
 
-  /** Stands for this receipt of the message: it is needed to delete it, and good for one time. */
+  /**
+   * Returns the receipt that is needed to delete the message. It is valid only for this delivery.
+   */
   public Receipt receipt() {
     return new Receipt(id, receiveCount);
   }

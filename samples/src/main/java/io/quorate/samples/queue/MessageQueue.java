@@ -17,15 +17,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue. A timer for each message that is in flight makes it visible again, and one for each
- * deduplication id forgets it; a receive whose answer is lost is answered again by its session,
- * with the same messages.
+ * The queue's state machine. Timers make in-flight messages visible again and expire deduplication
+ * IDs. If the response to a receive is lost, the session returns the same messages on retry.
  */
 public final class MessageQueue implements StateMachine {
-  /** Times that a message is received before it is a dead letter. */
+  /** Number of deliveries after which a message becomes a dead letter. */
   public static final int RECEIVES_MAX = 3;
 
-  /** For how long a second message with the same deduplication id is taken for the first. */
+  /** How long a message with the same deduplication ID is treated as a duplicate. */
   public static final Duration DEDUPLICATION_INTERVAL = Duration.ofMinutes(5);
 
   private static final int DEAD_LETTERS_SHOWN = 1000;
@@ -37,7 +36,7 @@ public final class MessageQueue implements StateMachine {
   /** The messages of each group, in order. */
   private final TreeMap<String, TreeSet<Long>> groups = new TreeMap<>();
 
-  /** Those that can be received: not in flight, and the first of their group if they have one. */
+  /** IDs of the messages that are not in flight and are first in their group, if they have one. */
   private final TreeSet<Long> receivable = new TreeSet<>();
 
   private record Snapshot(
@@ -125,7 +124,10 @@ public final class MessageQueue implements StateMachine {
     return true;
   }
 
-  /** The message of a receipt; null if it is deleted, or visible again, or somebody else has it. */
+  /**
+   * Returns the message for a receipt, or null if it was deleted, is visible again or was
+   * redelivered.
+   */
   private @Nullable Message inFlight(Message.Receipt receipt) {
     Message message = messages.get(receipt.id());
     return message != null && message.inFlight() && message.receipt().equals(receipt)
@@ -167,7 +169,7 @@ public final class MessageQueue implements StateMachine {
       if (group.isEmpty()) {
         groups.remove(message.group());
       } else {
-        put(existing(group.first())); // its turn has come
+        put(existing(group.first())); // now first in its group
       }
     }
   }

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The queue as its users call it, each with a client of his own. Calls wait for their answers; what
- * they throw is a {@link java.util.concurrent.CompletionException} with the {@link
- * io.quorate.api.error.ConsensusException} as its cause.
+ * A client of the queue. Each producer or consumer uses its own instance. Calls block, and fail
+ * with a {@link java.util.concurrent.CompletionException} whose cause is a {@link
+ * io.quorate.api.error.ConsensusException}.
  */
 public final class QueueClient implements AutoCloseable {
   private final ReplicatedLog log;
@@ -31,38 +31,41 @@ public final class QueueClient implements AutoCloseable {
   /**
    * Sends a message.
    *
-   * @param group whose messages are received in order, one at a time; empty: in no group
-   * @param deduplicationId a second message with the same one counts as the first for five minutes;
-   *     empty: none is taken for another
-   * @return id of the message, or of the first one
+   * @param group the message group, or empty for none; the messages of a group are received in
+   *     order, one at a time
+   * @param deduplicationId identifies duplicates for five minutes; empty disables deduplication
+   * @return the ID of the message, or of the original if it is a duplicate
    */
   public long sendMessage(String group, String deduplicationId, String body) {
     return submit(new Command.Send(group, deduplicationId, body), Long.class);
   }
 
   /**
-   * Receives up to so many messages, perhaps none. Until the time is over nobody else gets them;
-   * whoever is done with one deletes it before.
+   * Receives up to {@code most} messages, possibly none. They are hidden from other consumers until
+   * the visibility timeout expires. Delete each processed message before then.
    */
   public List<Message> receiveMessages(int most, Duration visibilityTimeout) {
-    // A look costs the group next to nothing, a command goes through the log.
+    // Read first, because a read is much cheaper than a command in the log.
     return attributes(ReadConsistency.bounded(Duration.ofSeconds(1))).receivable() == 0
         ? List.of()
         : List.of(submit(new Command.Receive(most, visibilityTimeout.toMillis()), Message[].class));
   }
 
-  /** Deletes a message; false if its visibility timeout was over and the receipt is void. */
+  /** Deletes a message. Returns false if the receipt has expired with the visibility timeout. */
   public boolean deleteMessage(Message.Receipt receipt) {
     return submit(new Command.Delete(receipt), Boolean.class);
   }
 
-  /** Keeps a message for this time from now on, or gives it back with 0; false as above. */
+  /**
+   * Restarts the visibility timeout; zero releases the message. Returns false if the receipt has
+   * expired.
+   */
   public boolean changeMessageVisibility(Message.Receipt receipt, Duration visibilityTimeout) {
     return submit(
         new Command.ChangeVisibility(receipt, visibilityTimeout.toMillis()), Boolean.class);
   }
 
-  /** How full the queue is. */
+  /** Returns the queue's statistics. */
   public Attributes attributes(ReadConsistency consistency) {
     return Json.read(log.read(new byte[0], consistency).join(), Attributes.class);
   }

@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Producers send and workers receive, some of which forget what they were doing, while the leader
- * is killed again and again. In the end nothing may be lost, out of order, or in two hands.
+ * Runs the sample. Producers send messages and workers receive them, abandoning some, while the
+ * leader is killed repeatedly. No message may be lost, reordered, or held by two workers at once.
  */
 public final class QueueRun {
   private static final int PRODUCERS = 4;
@@ -36,7 +36,7 @@ public final class QueueRun {
     this.run = run;
   }
 
-  /** Takes the folder of the sample and the options of {@code run.sh}. */
+  /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new QueueRun(run).tell()));
   }
@@ -89,12 +89,12 @@ public final class QueueRun {
     return queue.attributes(ReadConsistency.LINEARIZABLE);
   }
 
-  /** Sends one message after the other, and every tenth twice, as one does who is not sure. */
+  /** Sends messages in a loop. Every tenth one is sent twice to simulate a retry. */
   private void send(ReplicatedLog log, String name) {
     try (QueueClient queue = QueueClient.open(log)) {
       for (int i = 1; sending; i++) {
         int number = i % GROUPS_OF_EACH;
-        String group = number == 0 ? "" : name + "-" + number; // those of no group need no order
+        String group = number == 0 ? "" : name + "-" + number; // no group means no ordering
         String body = name + "-" + i + (i % 200 == 0 ? "-poison" : "");
         for (int copy = 0; copy < (i % 10 == 0 ? 2 : 1); copy++) {
           diary.sent(queue.sendMessage(group, body, body), body);
@@ -106,9 +106,7 @@ public final class QueueRun {
     }
   }
 
-  /**
-   * Works on one message after the other, but forgets one of a hundred, and all that are poison.
-   */
+  /** Processes messages in a loop, but abandons 1% of them and all poison messages. */
   private void work(ReplicatedLog log) {
     try (QueueClient queue = QueueClient.open(log)) {
       while (working) {

@@ -2,10 +2,10 @@
 
 /**
  * Internal: A message queue with the semantics of Amazon SQS: visibility timeouts, dead letters,
- * groups in order, deduplication. Timers and sessions do most of the work.
+ * ordered groups and deduplication. Timers and sessions do most of the work.
  *
- * <p>Starting points: {@link io.quorate.samples.queue.MessageQueue}, what is replicated; {@link
- * io.quorate.samples.queue.QueueClient}, what its users call.
+ * <p>Starting points: {@link io.quorate.samples.queue.MessageQueue} (the state machine) and {@link
+ * io.quorate.samples.queue.QueueClient}.
  */
 @NullMarked
 package io.quorate.samples.queue;

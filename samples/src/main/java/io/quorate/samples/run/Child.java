@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A class with a {@code main} in a process of its own, which ends when this one does. What it
- * prints can be read here; its log is a file.
+ * A child JVM that exits when its parent does. The parent reads its standard output. Its standard
+ * error goes to a log file.
  */
 public final class Child {
   private static final int LAST_LINES = 10;
@@ -39,7 +39,7 @@ public final class Child {
       String name, Path log, Class<?> main, List<String> properties, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Small and quick to start: several of them share this machine.
+    // Keep the JVM small and quick to start, because several share this machine.
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.add("--enable-native-access=ALL-UNNAMED");
     if (Runtime.version().feature() >= 24) {
@@ -61,7 +61,7 @@ public final class Child {
     }
   }
 
-  /** In the child: runs the class named second, and ends with the process named first. */
+  /** The child's entry point. Takes the parent's process ID, the main class and its arguments. */
   public static void main(String[] arguments) throws ReflectiveOperationException {
     ProcessHandle parent = ProcessHandle.of(Long.parseLong(arguments[0])).orElseThrow();
     CompletableFuture<Void> unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
@@ -70,12 +70,12 @@ public final class Child {
         .invoke(null, (Object) Arrays.copyOfRange(arguments, 2, arguments.length));
   }
 
-  /** What people call it. */
+  /** Returns the display name. */
   public String name() {
     return name;
   }
 
-  /** The next line that it prints. */
+  /** Waits for the next line of standard output and returns it. */
   public String line() {
     try {
       String line = lines.readLine();
@@ -83,7 +83,7 @@ public final class Child {
         return line;
       }
     } catch (IOException e) {
-      // it was killed meanwhile
+      // The process was killed.
     }
     throw new IllegalStateException(name + " has ended, and said last: " + lastWords());
   }
@@ -97,33 +97,33 @@ public final class Child {
     }
   }
 
-  /** Gives it a line to read. */
+  /** Writes a line to the process's standard input. */
   public void tell(String line) {
     input.println(line);
   }
 
-  /** Its process id. */
+  /** Returns the process ID. */
   public long pid() {
     return process.pid();
   }
 
-  /** Whether it runs. */
+  /** Returns true if the process has not exited. */
   public boolean isAlive() {
     return process.isAlive();
   }
 
-  /** {@code kill -9}, and waits until it is gone. */
+  /** Kills the process with SIGKILL and waits for it to exit. */
   public void kill() {
     Process unused = process.destroyForcibly();
     process.onExit().join();
   }
 
-  /** {@code kill -STOP}: it stands still at whatever instruction it is, and knows nothing of it. */
+  /** Suspends the process at an arbitrary instruction with SIGSTOP, which it cannot detect. */
   public void pause() {
     signal("-STOP");
   }
 
-  /** {@code kill -CONT}: it goes on as if nothing had been. */
+  /** Resumes the process with SIGCONT. */
   public void resume() {
     signal("-CONT");
   }

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a sample is to do.
+ * The command-line options of a sample.
  *
- * @param folder of the sample, with its configurations
- * @param backend whose configuration to take
- * @param chaos whether processes are killed meanwhile
- * @param time for which it runs
- * @param port first of those that its processes listen at; 0: any that are free
+ * @param folder the sample's directory, which contains its configuration files
+ * @param backend the backend whose configuration to use
+ * @param chaos whether processes are killed during the run
+ * @param time the duration of the run
+ * @param port the first port to use, or 0 for any free ports
  */
 public record Options(Path folder, String backend, boolean chaos, Duration time, int port) {
-  /** What can be typed. */
+  /** The usage message. */
   static final String USAGE =
       "usage: run.sh [--backend raft|vsr|s3|paxos] [--chaos] [--seconds <1..>] [--port <first"
           + " port>]";
@@ -28,15 +28,15 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
   private static final int CHAOS_SECONDS = 60;
   private static final int HIGHEST_PORT = 65_000;
 
-  /** The group's configuration. */
+  /** Returns the group's configuration file. */
   Path config() {
     return folder.resolve(backend + ".conf");
   }
 
   /**
-   * Reads what was typed behind the sample's folder.
+   * Parses the sample's directory and the options that follow it.
    *
-   * @throws IllegalArgumentException saying in one sentence what is wrong with it
+   * @throws IllegalArgumentException if an option is invalid
    */
   static Options parse(List<String> arguments) {
     Path folder = Path.of(arguments.get(0)).toAbsolutePath();
@@ -76,7 +76,7 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
     return options;
   }
 
-  /** Backends for which the sample has a configuration. */
+  /** Returns the backends for which the sample has a configuration. */
   private static List<String> configured(Path folder) {
     try (Stream<Path> files = Files.list(folder)) {
       return files
@@ -97,7 +97,7 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
         return number;
       }
     } catch (NumberFormatException e) {
-      // said below, as for numbers out of range
+      // Reported below, like a number that is out of range.
     }
     throw new IllegalArgumentException(
         option + " wants a number from " + least + " to " + most + ", not " + value);

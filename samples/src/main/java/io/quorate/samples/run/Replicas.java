@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of a sample, each a process of its own, and a client of theirs. */
+/** The replica processes of a sample, and a client connected to them. */
 public final class Replicas implements AutoCloseable {
   private final Run run;
   private final Class<?> main;
@@ -30,7 +30,7 @@ public final class Replicas implements AutoCloseable {
     this.run = run;
     this.main = main;
     this.arguments = arguments;
-    // The sample's own configuration, but free ports and files that are deleted afterwards.
+    // Override the sample's configuration with free ports and temporary directories.
     Map<String, String> settings = new TreeMap<>();
     settings.put("data-dir", run.files().resolve("data").toString());
     if (run.options().backend().equals("s3")) {
@@ -44,9 +44,10 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Starts them.
+   * Starts the replicas and waits for a leader.
    *
-   * @param main is given the configuration, the name of its node, and the arguments
+   * @param main the main class, which receives the configuration file, the node ID and {@code
+   *     arguments}
    */
   public static Replicas start(Run run, Class<?> main, String... arguments) throws IOException {
     Replicas replicas = new Replicas(run, main, arguments);
@@ -59,12 +60,12 @@ public final class Replicas implements AutoCloseable {
     return replicas;
   }
 
-  /** A client of the group. */
+  /** Returns the client of the group. */
   public QuorateClient client() {
     return client;
   }
 
-  /** Starts those that do not run, and waits until they do. */
+  /** Starts the replicas that are not running, and waits until they are ready. */
   public void startMissing() {
     List<Child> started = new ArrayList<>();
     for (NodeId node : client.members().keySet()) {
@@ -82,15 +83,15 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Starts a process that is a client of the group.
+   * Starts a client process.
    *
-   * @param program is given the configuration and the argument
+   * @param program the main class, which receives the configuration file and {@code argument}
    */
   public Child startClient(String name, Class<?> program, String argument) {
     return run.start(name, program, properties, run.options().config().toString(), argument);
   }
 
-  /** {@code kill -9} for the leader; returns who it was. */
+  /** Kills the leader with SIGKILL and returns its name and process ID. */
   public String killLeader() {
     NodeId leader = awaitLeader();
     Child process = processes.get(leader);
@@ -120,7 +121,7 @@ public final class Replicas implements AutoCloseable {
     try {
       return client.report(node, Duration.ofSeconds(1)).join().role() == Role.LEADER;
     } catch (CompletionException e) {
-      return false; // it cannot be reached
+      return false; // the replica did not respond
     }
   }
 

@@ -18,10 +18,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** One run of a sample: its processes, their files, and what it tells people. */
+/** One run of a sample. Manages its processes, temporary files and console output. */
 public final class Run implements AutoCloseable {
-  // Below those that systems give to outgoing connections: the port of a process that was killed
-  // is to be free when it is back.
+  // Stay below the ephemeral port range, so that a killed process finds its port free when it
+  // restarts.
   private static final int LOWEST_PORT = 10_000;
   private static final int HIGHEST_PORT = 31_000;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -34,10 +34,10 @@ public final class Run implements AutoCloseable {
   private final List<Child> children = new ArrayList<>();
   private int nextPort;
 
-  /** What a sample does. */
+  /** The scenario of a sample. */
   @FunctionalInterface
   public interface Story {
-    /** Returns what is wrong in the end, a sentence each; hopefully nothing. */
+    /** Runs the scenario and returns one sentence for each violation. */
     List<String> tell(Run run) throws Exception;
   }
 
@@ -54,8 +54,8 @@ public final class Run implements AutoCloseable {
   /**
    * Runs a sample.
    *
-   * @param arguments the sample's folder, and what was typed
-   * @return the exit code: 0 if all is well, 1 if not, 2 if it was told nonsense
+   * @param arguments the sample's directory, followed by the command-line options
+   * @return the exit status: 0 on success, 1 on failure, 2 on a usage error
    */
   public static int of(List<String> arguments, PrintStream out, Story story) {
     Options options;
@@ -83,33 +83,33 @@ public final class Run implements AutoCloseable {
     return faults.isEmpty() ? 0 : 1;
   }
 
-  /** What it is to do. */
+  /** Returns the command-line options. */
   public Options options() {
     return options;
   }
 
-  /** Where its files are; deleted when it ends. */
+  /** Returns the temporary directory, which is deleted at the end of the run. */
   public Path files() {
     return files;
   }
 
-  /** Everything runs: the time begins now. */
+  /** Starts the run's clock. Called once the processes are up. */
   void begin() {
     begun = System.nanoTime();
   }
 
-  /** Prints a line, with the seconds since the beginning. */
+  /** Prints a line, prefixed with the elapsed seconds. */
   public void say(String what) {
     double seconds = (System.nanoTime() - begun) / 1e9;
     out.println(String.format(Locale.ROOT, "%5.1f s  %s", seconds, what));
   }
 
-  /** Whether there is time left to go on. */
+  /** Returns true until the run's duration has elapsed. */
   public boolean goesOn() {
     return System.nanoTime() - begun < options.time().toNanos();
   }
 
-  /** Waits until something holds; fails after a minute without it. */
+  /** Waits for a condition, and fails after one minute. */
   public static void await(String what, BooleanSupplier condition) {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.getAsBoolean()) {
@@ -120,7 +120,7 @@ public final class Run implements AutoCloseable {
     }
   }
 
-  /** Lets others work for a while. */
+  /** Sleeps for the given time. */
   public static void pause(Duration time) {
     try {
       Thread.sleep(time);
@@ -130,7 +130,7 @@ public final class Run implements AutoCloseable {
     }
   }
 
-  /** A port of this machine that nobody has. */
+  /** Returns an unused loopback port. */
   public int freePort() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     while (true) {
@@ -145,7 +145,7 @@ public final class Run implements AutoCloseable {
     }
   }
 
-  /** Starts a process; the first line that it prints is to say that it is ready. */
+  /** Starts a process, which must signal readiness with its first line of output. */
   public Child start(String name, Class<?> main, List<String> properties, String... arguments) {
     Path log = files.resolve(name + ".log");
     Child child = Child.start(name, log, main, properties, List.of(arguments));

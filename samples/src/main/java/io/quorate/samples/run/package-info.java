@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What the runs of the samples share: replicas and others as processes of their own,
- * which are killed and started again. Nothing of it is needed to use Quorate.
+ * Internal: The harness that starts, kills and restarts the processes of the samples. Applications
+ * do not need it.
  *
  * <p>Starting point: {@link io.quorate.samples.run.Run}.
  */
