@@ -7,11 +7,11 @@ import io.quorate.core.protocol.Now;
 import io.quorate.sim.world.World;
 
 /**
- * The clocks of one machine: they start somewhere, run a little fast or slow, and the wall clock
- * may be set. Survives crashes of the replica, as the machine's clock does.
+ * The monotonic and wall clocks of one machine. They start at an arbitrary offset and drift, and
+ * the wall clock can be stepped. They survive crashes of the replica.
  */
 public final class SimClock implements Clock {
-  /** Wall clock at the start of every world: 2025-01-01T00:00:00Z. */
+  /** Wall-clock time at the start of every simulation: 2025-01-01T00:00:00Z. */
   public static final long EPOCH_WALL_NANOS = 1_735_689_600_000_000_000L;
 
   private final World world;
@@ -22,9 +22,9 @@ public final class SimClock implements Clock {
   private long wallOffset;
 
   /**
-   * A machine's clocks.
+   * Creates the clocks of a machine.
    *
-   * @param ratePpm how many millionths too fast it runs; negative: too slow
+   * @param ratePpm the drift in parts per million; positive is fast and negative is slow
    */
   public SimClock(World world, long monotonicOffset, long wallOffset, long ratePpm) {
     this.world = world;
@@ -44,14 +44,14 @@ public final class SimClock implements Clock {
     wallOffset += nanos;
   }
 
-  /** Makes both clocks run fast by {@code ppm} millionths from now on, or slow if negative. */
+  /** Sets the drift of both clocks in parts per million; positive is fast and negative is slow. */
   public void setRate(long ppm) {
     elapsedAtRateChange = elapsed(world.now());
     rateSinceNanos = world.now();
     ratePpm = ppm;
   }
 
-  /** The world's time at which the monotonic clock shows at least {@code monotonicNanos}. */
+  /** Returns the virtual time at which the monotonic clock reaches {@code monotonicNanos}. */
   public long worldTimeOf(long monotonicNanos) {
     long elapsed = monotonicNanos - monotonicOffset;
     if (elapsed <= elapsedAtRateChange) {

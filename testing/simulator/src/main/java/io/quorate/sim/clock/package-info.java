@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Clocks that are wrong in the ways in which clocks are.
+ * SPI: Simulated clocks with offset, drift and steps.
  *
  * <p>Starting point: {@link io.quorate.sim.clock.SimClock}.
  */

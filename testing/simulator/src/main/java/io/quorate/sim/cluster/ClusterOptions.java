@@ -8,19 +8,19 @@ import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.objectstore.StoreOptions;
 
 /**
- * What a group and its machines are like before anything goes wrong.
+ * The properties of a simulated cluster before any fault is injected.
  *
  * @param nodes number of replicas, named n1, n2, …
- * @param peerLink ordinary behaviour of links between replicas
- * @param clientLink ordinary behaviour of links between clients and replicas
- * @param syncLeastNanos time that every sync takes
- * @param syncMeanNanos mean of what it takes on top
- * @param turnMeanNanos mean time from a wake to the turn
- * @param clockPpmMax clocks run up to so many millionths fast or slow
- * @param clockOffsetMaxNanos wall clocks are off by up to so much at the start
- * @param limits of the runtime under test
- * @param sessionLimits of the sessions under test
- * @param store of protocols whose log is in an object store
+ * @param peerLink baseline behaviour of links between replicas
+ * @param clientLink baseline behaviour of links between clients and replicas
+ * @param syncLeastNanos minimum sync latency
+ * @param syncMeanNanos mean additional sync latency
+ * @param turnMeanNanos mean delay between waking an actor and its turn
+ * @param clockPpmMax maximum clock drift in either direction, in parts per million
+ * @param clockOffsetMaxNanos maximum initial offset of wall clocks
+ * @param limits limits of the runtime under test
+ * @param sessionLimits limits of the sessions under test
+ * @param store options of the object store, if the protocol uses one
  */
 public record ClusterOptions(
     int nodes,
@@ -35,7 +35,7 @@ public record ClusterOptions(
     SessionLimits sessionLimits,
     StoreOptions store) {
 
-  /** With a store on a good day, for those who have one. */
+  /** Creates options with a healthy object store. */
   public ClusterOptions(
       int nodes,
       LinkProfile peerLink,
@@ -61,7 +61,7 @@ public record ClusterOptions(
         StoreOptions.CALM);
   }
 
-  /** A group in a data centre on a good day. */
+  /** Returns options for a healthy cluster in one data centre. */
   public static ClusterOptions calm(int nodes) {
     return new ClusterOptions(
         nodes,
@@ -76,27 +76,27 @@ public record ClusterOptions(
         SessionLimits.DEFAULT);
   }
 
-  /** The same with other bounds of the runtime. */
+  /** Returns a copy with the given runtime limits. */
   public ClusterOptions withLimits(RuntimeLimits other) {
     return with(nodes, peerLink, other, store);
   }
 
-  /** The same with another number of replicas. */
+  /** Returns a copy with the given number of replicas. */
   public ClusterOptions withNodes(int other) {
     return with(other, peerLink, limits, store);
   }
 
-  /** The same with other links between replicas. */
+  /** Returns a copy with the given profile for links between replicas. */
   public ClusterOptions withPeerLink(LinkProfile other) {
     return with(nodes, other, limits, store);
   }
 
-  /** The same with another store. */
+  /** Returns a copy with the given object store options. */
   public ClusterOptions withStore(StoreOptions other) {
     return with(nodes, peerLink, limits, other);
   }
 
-  /** The same with room for commands of any size below this one. */
+  /** Returns a copy with the given command size limit and a sufficient in-flight limit. */
   public ClusterOptions withRoom(int bytes) {
     RuntimeLimits drawn = limits;
     return withLimits(
@@ -117,7 +117,7 @@ public record ClusterOptions(
             drawn.scrubEvery()));
   }
 
-  /** The same with other sessions. */
+  /** Returns a copy with the given session limits. */
   public ClusterOptions withSessionLimits(SessionLimits other) {
     return new ClusterOptions(
         nodes,

@@ -10,10 +10,10 @@ import java.util.function.ToLongFunction;
 
 /**
  * A {@link SimBackend#create} function for a protocol whose traits or invariants depend on the
- * configuration of a run, such as its quorum or the length of its leases.
+ * configuration of a run, such as its quorum or lease duration.
  *
- * @param draw draws the configuration of a seed
- * @param defaults the configuration of runs that draw none
+ * @param draw generates a random configuration
+ * @param defaults the configuration of runs that do not randomise it
  * @param flexibleQuorums whether the protocol can commit with a quorum other than a majority
  * @param factory builds the protocol for one run
  * @param <C> the protocol's configuration
@@ -38,7 +38,7 @@ public record ConfigurableBackend<C>(
     return backend.create() instanceof ConfigurableBackend<?> own && own.flexibleQuorums();
   }
 
-  /** Builds the protocol with a drawn configuration. */
+  /** Builds the protocol with a random configuration. */
   public SimBackend drawn(SimRandom random, int quorum, ToLongFunction<NodeId> clocks) {
     return factory.create(draw.apply(random), quorum, clocks);
   }

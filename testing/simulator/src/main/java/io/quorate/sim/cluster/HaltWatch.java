@@ -11,7 +11,7 @@ import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
 
-/** Sees that a replica halts or stands aside, and whether that is right; whoever decided it. */
+/** Checks that every halt of a replica, and every exclusion from the quorum, is justified. */
 final class HaltWatch implements Observer {
   private final SimNode node;
   private final World world;

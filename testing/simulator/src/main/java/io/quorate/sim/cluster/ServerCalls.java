@@ -11,18 +11,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's end of one client's connection to one incarnation of a replica: knows which calls
- * are open, and that each is answered exactly once.
+ * The server side of a connection between a client and one incarnation of a replica. Tracks pending
+ * calls and checks that each gets exactly one response.
  */
 final class ServerCalls implements ReplySink {
 
-  /** Carries an answer back over the network. */
+  /** The network path for responses. */
   interface Back {
-    /** Carries it, or loses it. */
+    /** Sends a response, which may be lost. */
     void carry(long sizeBytes, World.Action arrival);
   }
 
-  /** A call of the client, by its own sink and tag. */
+  /** A pending call, with the client's sink and tag. */
   private record Open(ReplySink sink, long tag, long sinceNanos) {}
 
   private final World world;
@@ -43,7 +43,9 @@ final class ServerCalls implements ReplySink {
     return next;
   }
 
-  /** Time since which the oldest call waits for its answer; {@link Long#MAX_VALUE} if none does. */
+  /**
+   * Returns the start time of the oldest pending call, or {@link Long#MAX_VALUE} if there is none.
+   */
   long oldestNanos() {
     return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().sinceNanos();
   }
@@ -86,7 +88,9 @@ final class ServerCalls implements ReplySink {
   @Override
   public void flush() {}
 
-  /** The replica is gone: the client learns that its connection broke, in time or never. */
+  /**
+   * Fails all pending calls because the replica is down. The notifications may be delayed or lost.
+   */
   void breakConnection() {
     Refusal broken =
         Refusal.of(RefusalCode.INDETERMINATE, "the connection broke before an answer came");

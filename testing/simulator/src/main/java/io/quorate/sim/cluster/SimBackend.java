@@ -12,14 +12,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A protocol to be tried: how to configure it from a seed, and what to expect of it.
+ * A protocol under test, with its configuration and its expected properties.
  *
- * @param name in reports and on the command line
- * @param create makes the backend of one run; draws its options, the same for all replicas
- * @param ordinary makes it with the options that users have who set none; null: there is only
- *     {@code create}
- * @param traits what the oracle may expect
- * @param invariants rules for those who know the protocol's messages; new ones for each run
+ * @param name the name in reports and on the command line
+ * @param create creates the backend for one run, with random options that all replicas share
+ * @param ordinary creates the backend with default options; if null, {@code create} is always used
+ * @param traits the properties that the oracle may assume
+ * @param invariants creates the protocol-specific invariants for each run
  */
 public record SimBackend(
     String name,
@@ -28,7 +27,7 @@ public record SimBackend(
     Traits traits,
     Supplier<List<ProtocolInvariant>> invariants) {
 
-  /** A protocol that is the same in calm worlds as in all others. */
+  /** Creates a backend that has no separate default configuration. */
   public SimBackend(
       String name,
       Function<SimRandom, Backend> create,
@@ -37,13 +36,16 @@ public record SimBackend(
     this(name, create, null, traits, invariants);
   }
 
-  /** The same with the options that users have who set none, for worlds in which none is drawn. */
+  /** Returns a variant with default options, for runs that do not randomise them. */
   public SimBackend ordinarily() {
     Supplier<Backend> own = ordinary;
     return own == null ? this : new SimBackend(name, random -> own.get(), null, traits, invariants);
   }
 
-  /** A protocol that replicates to its members' disks, without invariants of its own. */
+  /**
+   * Returns a backend that replicates to its members' disks and has no protocol-specific
+   * invariants.
+   */
   public static SimBackend of(String name, Function<SimRandom, Backend> create) {
     return new SimBackend(name, create, Traits.REPLICATED_DISKS, List::of);
   }

@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group of replicas in a world: the machines, the network between them, and the oracle. */
+/** A simulated group of replicas, with its machines, network and oracle. */
 public final class SimCluster {
   private static final GroupId GROUP = GroupId.of("sim");
 
@@ -54,9 +54,9 @@ public final class SimCluster {
   private final TreeMap<NodeId, SimDisk> disks = new TreeMap<>();
 
   /**
-   * A group none of whose replicas runs yet.
+   * Creates a cluster without starting its replicas.
    *
-   * @param stateMachines makes the state machine of each incarnation of a replica
+   * @param stateMachines creates the state machine for each incarnation of a replica
    */
   public SimCluster(
       World world,
@@ -119,12 +119,12 @@ public final class SimCluster {
     }
   }
 
-  /** The world that it is in. */
+  /** Returns the simulation that the cluster runs in. */
   public World world() {
     return world;
   }
 
-  /** What it was made of. */
+  /** Returns the options that the cluster was created with. */
   public ClusterOptions options() {
     return options;
   }
@@ -139,37 +139,39 @@ public final class SimCluster {
     return deployments;
   }
 
-  /** The links. */
+  /** Returns the simulated network. */
   public SimNetwork network() {
     return network;
   }
 
-  /** The object store that they share; null for protocols that have none. */
+  /** Returns the shared object store, or null if the protocol uses none. */
   public @Nullable SimBucket bucket() {
     return bucket;
   }
 
-  /** Says who does what effects ask for; replicas that start from now on have handlers for them. */
+  /** Sets the receiver of effects. Replicas that start later get handlers that call it. */
   public void useReceiver(Receiver outside) {
     receiver = outside;
   }
 
-  /** Who does what effects ask for; null in worlds without effects. */
+  /** Returns the receiver of effects, or null if the run has no effects. */
   @Nullable Receiver receiver() {
     return receiver;
   }
 
-  /** Who knows the one true log. */
+  /** Returns the oracle, which tracks the committed log. */
   public Oracle oracle() {
     return oracle;
   }
 
-  /** A name that no machine has had. */
+  /** Returns an unused node ID. */
   public NodeId nextName() {
     return NodeId.of("n" + (nodes.size() + 1));
   }
 
-  /** Starts a new machine that waits to be taken into the group, unless there is one already. */
+  /**
+   * Starts a new machine that waits to be added to the group. Does nothing if it already exists.
+   */
   public void join(NodeId id) {
     if (!nodes.containsKey(id)) {
       SimDisk disk = new SimDisk();
@@ -180,12 +182,14 @@ public final class SimCluster {
     }
   }
 
-  /** Whether it founded the group; others are to join. */
+  /** Returns true if the node is an initial member of the group. */
   boolean isFounder(NodeId id) {
     return members.contains(id);
   }
 
-  /** A machine that is there for one that was switched off; the same if it was not. */
+  /**
+   * Returns a substitute if the named machine was decommissioned, and otherwise the name itself.
+   */
   public String inPlaceOf(String name) {
     SimNode node = name.startsWith("n") ? nodes.get(NodeId.of(name)) : null;
     if (node == null || !node.isGone()) {
@@ -195,34 +199,34 @@ public final class SimCluster {
     return left.get(Math.max(0, members.indexOf(node.id())) % left.size()).id().value();
   }
 
-  /** Replicas whose disks were damaged for good, as far as they are still members. */
+  /** Returns the remaining members whose disks are reserved for permanent damage. */
   public List<NodeId> expended() {
     return expendable.stream().filter(id -> !node(id).isGone()).toList();
   }
 
-  /** Where clients may find the group; whoever was removed is no longer asked. */
+  /** Returns the machines that clients may contact, which excludes removed ones. */
   List<NodeId> present() {
     return nodes.size() == members.size()
         ? members
         : nodes.values().stream().filter(node -> !node.isGone()).map(SimNode::id).toList();
   }
 
-  /** Names of all machines that there are or were. */
+  /** Returns the IDs of all machines, including removed ones. */
   public List<NodeId> machines() {
     return nodes.size() == members.size() ? members : List.copyOf(nodes.keySet());
   }
 
-  /** Names of the members that founded the group. */
+  /** Returns the IDs of the initial members. */
   public List<NodeId> members() {
     return members;
   }
 
-  /** All machines in the order of their names. */
+  /** Returns all machines, ordered by ID. */
   public List<SimNode> nodes() {
     return new ArrayList<>(nodes.values());
   }
 
-  /** The machine with this name. */
+  /** Returns the machine with the given ID. */
   public SimNode node(NodeId id) {
     SimNode node = nodes.get(id);
     if (node == null) {
@@ -231,7 +235,7 @@ public final class SimCluster {
     return node;
   }
 
-  /** The leader of the highest epoch among the live; null if none of them leads. */
+  /** Returns the live leader with the highest epoch, or null if there is none. */
   public @Nullable SimNode leader() {
     SimNode found = null;
     long epoch = -1;
@@ -246,10 +250,9 @@ public final class SimCluster {
   }
 
   /**
-   * Marks a machine whose disk may be damaged for good; so many that a quorum of whole copies
-   * remains.
+   * Reserves a machine's disk for permanent damage.
    *
-   * @return false if that would be one too many
+   * @return false if that would leave no quorum of intact copies
    */
   public boolean expend(NodeId id) {
     if (expendable.contains(id)) {
@@ -270,8 +273,8 @@ public final class SimCluster {
   }
 
   /**
-   * Whether some copy of what may be committed at {@code slot} is left if that of {@code id} is
-   * damaged: the entry is then damaged, or may be lost, on no more than a minority of disks.
+   * Returns true if the copy of {@code slot} on {@code id} may be damaged. Only a minority of its
+   * copies may be damaged or at risk, so that a committed entry always survives.
    */
   public boolean mayDamage(NodeId id, long slot) {
     TreeSet<NodeId> without = new TreeSet<>(expendable);
@@ -284,13 +287,13 @@ public final class SimCluster {
     return without.size() <= mayFail();
   }
 
-  /** Of a group that changes never more than of three. */
+  /** Returns how many disks may fail. With membership changes, assumes at most three voters. */
   private int mayFail() {
     int ofFounders = (members.size() - 1) / 2;
     return changes ? Math.min(1, ofFounders) : ofFounders;
   }
 
-  /** Members will come and go. */
+  /** Declares that the run includes membership changes. */
   public void expectChanges() {
     changes = true;
   }
@@ -303,7 +306,7 @@ public final class SimCluster {
     return expendable.contains(id);
   }
 
-  /** A client of the group: the library that ships, over simulated connections. */
+  /** Creates a client that runs the production library over simulated connections. */
   public LogClient client(String name, ClientOptions clientOptions) {
     return client(name, clientOptions, List.of());
   }
@@ -327,7 +330,7 @@ public final class SimCluster {
     return current.get().client(name, clientOptions, new CurrentGroup(current, name));
   }
 
-  /** The same for a client that knows some of the replicas only; none: all. */
+  /** Creates a client that knows only the given replicas, or all if the list is empty. */
   public LogClient client(String name, ClientOptions clientOptions, List<NodeId> known) {
     return client(name, clientOptions, new SimConnections(this, name, known));
   }
@@ -343,17 +346,17 @@ public final class SimCluster {
         world.random("client/" + name));
   }
 
-  /** Says who is to be told when the answers to a replica begin to be held up. */
+  /** Sets the listener that is notified when responses to a replica start being delayed. */
   public void onHoldUp(Consumer<NodeId> told) {
     heldUp = told;
   }
 
-  /** Tells that the answers to a replica are held up from now on. */
+  /** Notifies the listener that responses to a replica are now delayed. */
   public void holdUp(NodeId node) {
     heldUp.accept(node);
   }
 
-  /** Ends all faults: the network is whole, everybody runs, disks work. */
+  /** Ends all faults, and resumes or restarts all replicas. */
   public void heal() {
     network.heal();
     SimBucket shared = bucket;
@@ -372,7 +375,9 @@ public final class SimCluster {
     }
   }
 
-  /** Time since which some replica owes an answer to a client; none: {@link Long#MAX_VALUE}. */
+  /**
+   * Returns the start time of the oldest pending call, or {@link Long#MAX_VALUE} if there is none.
+   */
   public long oldestOpenCallNanos() {
     return nodes.values().stream().mapToLong(SimNode::oldestOpenCallNanos).min().orElse(0);
   }
@@ -382,7 +387,7 @@ public final class SimCluster {
     return GROUP;
   }
 
-  /** Name of its protocol. */
+  /** Returns the name of the protocol. */
   public String protocol() {
     return backend.name();
   }
@@ -400,7 +405,7 @@ public final class SimCluster {
     return stateMachines.apply(node);
   }
 
-  /** A crash armed by {@link SimNode#crashWithin} has happened: somebody must start it again. */
+  /** Schedules a restart after a crash that {@link SimNode#crashWithin} armed. */
   void onCrashed(SimNode node) {
     world.after(
         50_000_000 + world.random("restart/" + world.now()).exponential(1_000_000_000),

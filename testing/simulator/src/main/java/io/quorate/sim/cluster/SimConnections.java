@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One client's connections to all replicas: ordered, lost with either end, never repeating. */
+/**
+ * One client's connections to all replicas. A connection preserves order, never duplicates, and
+ * breaks when either end fails.
+ */
 final class SimConnections implements GatewayDirectory {
   private final SimCluster cluster;
   private final World world;
@@ -58,7 +61,7 @@ final class SimConnections implements GatewayDirectory {
     closed = true;
   }
 
-  /** What to do at the replica's door, given the sink and tag for the answer. */
+  /** A call to a replica, given the sink and tag for the response. */
   private interface Call {
     void make(ReplicaDoor door, Gateway.ReplySink sink, long tag);
   }

@@ -49,8 +49,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine: a disk and a clock that stay, and replicas that come and go on it, one at a time.
- * What runs is {@link Replica}, the class that ships.
+ * A simulated machine. It runs one incarnation of the production {@link Replica} at a time. Its
+ * disk and clock survive restarts.
  */
 public final class SimNode implements VirtualHost.Machine {
   private static final long RESTART_MEAN_NANOS = 1_000_000_000;
@@ -95,43 +95,43 @@ public final class SimNode implements VirtualHost.Machine {
     cluster.network().attach(id, this::arrive);
   }
 
-  /** Name of the replica. */
+  /** Returns the replica's ID. */
   public NodeId id() {
     return id;
   }
 
-  /** The disk, which survives everything. */
+  /** Returns the disk, which survives crashes. */
   public SimDisk disk() {
     return disk;
   }
 
-  /** The machine's clocks. */
+  /** Returns the machine's clocks. */
   public SimClock clock() {
     return clock;
   }
 
-  /** Whether a replica runs here, halted or not. */
+  /** Returns true if the replica's process exists, even if it has halted. */
   public boolean isUp() {
     return replica != null;
   }
 
-  /** Whether a replica runs here that did not halt, and is not frozen. */
+  /** Returns true if the replica is running and is neither halted nor paused. */
   public boolean isLive() {
     Replica running = replica;
     return running != null && running.haltReason() == null && !paused;
   }
 
-  /** Whether the disk is damaged so that no replica can start here any more. */
+  /** Returns true if the disk is too damaged for a replica to start. */
   public boolean isDead() {
     return dead;
   }
 
-  /** Whether the replica was removed from the group, and its machine is switched off. */
+  /** Returns true if the replica was removed from the group and its machine was decommissioned. */
   public boolean isGone() {
     return gone;
   }
 
-  /** Whether it founded the group with others. */
+  /** Returns true if the replica is an initial member of the group. */
   public boolean isFounder() {
     return cluster.isFounder(id);
   }
@@ -141,30 +141,30 @@ public final class SimNode implements VirtualHost.Machine {
     return paused;
   }
 
-  /** The state machine of the running replica. */
+  /** Returns the state machine of the running replica. */
   public @Nullable StateMachine stateMachine() {
     return stateMachine;
   }
 
-  /** The core's picture of itself at this instant; null while nothing runs. */
+  /** Returns the core's current status, or null if the replica is down. */
   public @Nullable ReplicaStatus status() {
     ReplicaCore running = core;
     return running == null || replica == null ? null : running.status();
   }
 
-  /** What an operator sees; null while nothing runs. */
+  /** Returns the report that an operator would see, or null if the replica is down. */
   public @Nullable ReplicaReport report() {
     Replica running = replica;
     return running == null ? null : running.door().report();
   }
 
-  /** Whether it leads, as far as it knows. */
+  /** Returns true if the replica is live and considers itself the leader. */
   public boolean isLeader() {
     ReplicaStatus status = status();
     return isLive() && status != null && status.role() == Role.LEADER;
   }
 
-  /** Last slot that it knows is committed; 0 while nothing runs. */
+  /** Returns the replica's commit slot, or 0 if it is down. */
   public long commitSlot() {
     ReplicaStatus status = status();
     return status == null ? 0 : status.commitSlot();
@@ -177,7 +177,7 @@ public final class SimNode implements VirtualHost.Machine {
     }
   }
 
-  /** Starts a replica on what the disk holds; does nothing if one runs. */
+  /** Starts a replica from the disk's contents. Does nothing if one is running. */
   public void start() {
     if (replica != null || dead || gone) {
       return;
@@ -189,7 +189,7 @@ public final class SimNode implements VirtualHost.Machine {
     SimRandom own = random.child("incarnation/" + incarnation);
     VirtualHost ownHost = new VirtualHost(world, clock, this);
     host = ownHost;
-    // What a replica without its memory would do breaks every rule; nobody may listen to it.
+    // A replica with a rolled-back disk would violate the invariants. Its peers must ignore it.
     List<ProtocolInvariant> rules = rolledBack ? List.of() : cluster.protocolInvariants();
     CoreObserver watching = new CoreObserver(world, cluster.oracle(), id, rules);
     Membership ownMembers =
@@ -264,7 +264,7 @@ public final class SimNode implements VirtualHost.Machine {
     }
   }
 
-  /** Greets the others until all were met; and again where members may end their connections. */
+  /** Retries handshakes until all peers are connected, and continues if members may disconnect. */
   private void connect(int started) {
     SimTransport own = transport;
     if (incarnation != started || own == null || replica == null) {
@@ -313,7 +313,7 @@ public final class SimNode implements VirtualHost.Machine {
     return opened;
   }
 
-  /** Cuts the power, and puts an empty disk in the place of the old one. */
+  /** Crashes the machine and replaces its disk with an empty one. */
   public void wipe() {
     crash();
     world.coverage().hit("node.wiped");
@@ -322,7 +322,7 @@ public final class SimNode implements VirtualHost.Machine {
     dead = false;
   }
 
-  /** Cuts the power, and puts an older copy of the disk in its place. */
+  /** Crashes the machine and replaces its disk with an older copy. */
   public void putBack(SimDisk.Copy copy) {
     crash();
     world.coverage().hit("node.old copy");
@@ -331,14 +331,17 @@ public final class SimNode implements VirtualHost.Machine {
     dead = false;
   }
 
-  /** Whether the replica takes no part, because it met one that knew it with more memory. */
+  /**
+   * Returns true if the replica is excluded from the quorum because a peer revealed its data loss.
+   */
   public boolean isAside() {
     Membership known = members;
     return replica != null && known != null && known.aside() != null;
   }
 
   /**
-   * Whether it lost its disk and cannot tell if it was removed: nobody talks to it, and it waits.
+   * Returns true if the replica lost its disk and cannot tell whether it was removed. It waits,
+   * because no peer contacts it.
    */
   public boolean hasForgotten() {
     Membership known = members;
@@ -356,7 +359,7 @@ public final class SimNode implements VirtualHost.Machine {
     return known != null && !known.isMember();
   }
 
-  /** Whether all others remember the present start of this one. */
+  /** Returns true if all other replicas have recorded this replica's current incarnation. */
   public boolean isKnownToAll() {
     Membership known = members;
     return known != null
@@ -365,8 +368,8 @@ public final class SimNode implements VirtualHost.Machine {
   }
 
   /**
-   * Does what an operator does for a replica that stands aside, as soon as it does: a new disk, if
-   * the protocol can recover on one, otherwise it stays away for good.
+   * Acts as the operator once the replica is excluded from the quorum. Installs a new disk if the
+   * protocol can recover on one, and otherwise shuts the replica down permanently.
    */
   public void recoverOnceAside() {
     if (!rolledBack || dead) {
@@ -387,10 +390,7 @@ public final class SimNode implements VirtualHost.Machine {
     start();
   }
 
-  /**
-   * Cuts the power, and puts a new disk in the place of the old one, prepared for a replica that
-   * must recover.
-   */
+  /** Crashes the machine and replaces its disk with a new one that is prepared for recovery. */
   public void loseDisk() {
     crash();
     world.coverage().hit("node.disk lost");
@@ -405,13 +405,13 @@ public final class SimNode implements VirtualHost.Machine {
     dead = false;
   }
 
-  /** Cuts the power between two events: what was not synced is gone. */
+  /** Cuts the power between two events. Unsynced writes are lost. */
   public void crash() {
     end();
     disk.losePower();
   }
 
-  /** Switches the machine off for good. */
+  /** Shuts the machine down permanently. */
   public void retire() {
     gone = true;
     crash();
@@ -426,7 +426,7 @@ public final class SimNode implements VirtualHost.Machine {
     forget();
   }
 
-  /** Connections break; most of the others hear of it, as {@code chance} decides. */
+  /** Breaks all connections. Most peers, chosen at random, are notified. */
   public void breakConnections(SimRandom chance) {
     for (SimNode other : cluster.nodes()) {
       if (other != this && chance.chance(0.8)) {
@@ -435,7 +435,7 @@ public final class SimNode implements VirtualHost.Machine {
     }
   }
 
-  /** The connection to another replica breaks, whether that one lives or not. */
+  /** Breaks the connection to a peer, which may still be running. */
   public void loseConnection(NodeId peer) {
     if (paused) {
       deferred.add(() -> loseConnection(peer));
@@ -447,14 +447,14 @@ public final class SimNode implements VirtualHost.Machine {
     }
   }
 
-  /** Cuts the power inside the {@code calls}-th effect from now, from 1. */
+  /** Arms a crash at the replica's n-th I/O call from now, counting from 1. */
   public void crashWithin(int calls) {
     if (replica != null) {
       power.arm(calls);
     }
   }
 
-  /** Stops the process; the rest of the world goes on, and so may a sync that has begun. */
+  /** Pauses the process. The simulation continues, and a sync in progress may still complete. */
   public void pause(boolean ioGoesOn) {
     if (replica != null && !paused) {
       paused = true;
@@ -475,7 +475,7 @@ public final class SimNode implements VirtualHost.Machine {
     return inside;
   }
 
-  /** Lets the process go on, as if no time had passed for it. */
+  /** Resumes a paused process, which is unaware of the pause. */
   public void resume() {
     if (!paused) {
       return;
@@ -492,7 +492,7 @@ public final class SimNode implements VirtualHost.Machine {
     }
   }
 
-  /** From now on a halt is what the schedule asked for; without this it fails the run. */
+  /** Allows the replica to halt from now on. An unexpected halt fails the run. */
   public void expectHalt() {
     mayHalt = true;
   }
@@ -564,9 +564,9 @@ public final class SimNode implements VirtualHost.Machine {
   }
 
   /**
-   * Lets a caller in.
+   * Passes a call to the replica, or defers it during a pause.
    *
-   * @return false if nobody is there to answer
+   * @return false if the replica is down
    */
   boolean enter(Consumer<ReplicaDoor> call) {
     Replica running = replica;
@@ -581,12 +581,12 @@ public final class SimNode implements VirtualHost.Machine {
     return true;
   }
 
-  /** Asks the replica for something that no client could; false if nobody is there. */
+  /** Calls the replica directly, bypassing the client API. Returns false if it is down. */
   public boolean ask(Consumer<ReplicaDoor> call) {
     return enter(call);
   }
 
-  /** An operator's command, whose answer nobody waits for. */
+  /** Submits an admin command and ignores the response. */
   public void order(AdminCommand command) {
     enter(door -> door.admin(command, new Unheard(), 0));
   }
@@ -654,7 +654,7 @@ public final class SimNode implements VirtualHost.Machine {
       return false;
     }
     if (ioGoesOn && actor.endsWith("-log")) {
-      ioGoesOn = false; // the one sync that had begun
+      ioGoesOn = false; // the sync in progress
       return false;
     }
     return true;
@@ -680,23 +680,23 @@ public final class SimNode implements VirtualHost.Machine {
     world.fail(actor + " failed: " + Thrown.describe(failure));
   }
 
-  /** Whether the schedule asked for a halt. */
+  /** Returns true if the fault schedule allows the replica to halt. */
   boolean mayHalt() {
     return mayHalt;
   }
 
-  /** Whether its disk is an older one than the replica, so that it has forgotten something. */
+  /** Returns true if the disk was rolled back, so that the replica has lost state. */
   boolean isRolledBack() {
     return rolledBack;
   }
 
-  /** The replica was removed from its group: the machine is of no more use. */
+  /** Decommissions the machine after its replica was removed from the group. */
   void switchOff() {
     gone = true;
     world.after(0, this::crash);
   }
 
-  /** The process has halted, and is started again; the machine and its memory go on. */
+  /** Schedules a restart of a halted process. The machine keeps its power and its page cache. */
   void restartSoon() {
     int halted = incarnation;
     world.after(

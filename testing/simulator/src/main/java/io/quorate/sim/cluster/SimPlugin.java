@@ -3,10 +3,10 @@
 package io.quorate.sim.cluster;
 
 /**
- * How a backend tells the simulator of itself: found by {@link java.util.ServiceLoader}, so that a
- * backend in anybody's module can be tried like those that come with Quorate.
+ * Registers a backend with the simulator. Plugins are found by {@link java.util.ServiceLoader}, so
+ * third-party backends can be tested like the built-in ones.
  */
 public interface SimPlugin {
-  /** The protocol, with options drawn from the seed. */
+  /** Returns the backend, whose options are derived from the seed. */
   SimBackend backend();
 }

@@ -4,11 +4,11 @@ package io.quorate.sim.cluster;
 
 import io.quorate.core.check.InvariantViolation;
 
-/** What a replica threw, as the report of a run tells it. */
+/** Formats a replica's exception for the report of a run. */
 final class Thrown {
   private Thrown() {}
 
-  /** Its message, and where it was thrown. */
+  /** Returns the message and the top stack frames. */
   static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder();
     text.append(failure instanceof InvariantViolation ? "check: " : failure.getClass() + ": ");

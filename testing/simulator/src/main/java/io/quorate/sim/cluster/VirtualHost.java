@@ -15,26 +15,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives turns to the actors of one process: the event queue takes the place of threads. A wake
- * becomes a turn a little later, a deadline becomes a turn at that time.
+ * Runs the actors of one process on the event queue instead of threads. A wake-up schedules a turn
+ * after a short delay, and a deadline schedules one at that time.
  */
 final class VirtualHost implements ActorHost {
 
-  /** How the process's machine treats its actors. */
+  /** The scheduling behaviour of the machine that hosts the process. */
   interface Machine {
-    /** Time from a wake to the turn. */
+    /** Returns the delay between a wake-up and the turn. */
     long delayNanos(String actor);
 
-    /** No turn before this time of the world. */
+    /** Returns the virtual time before which the actor must not run. */
     long heldUntilNanos(String actor);
 
-    /** Whether the turn waits for {@link VirtualHost#resume}. */
+    /** Returns true if the actor must wait for {@link VirtualHost#resume}. */
     boolean frozen(String actor);
 
-    /** The power was cut during a turn. */
+    /** Called when the power is cut during a turn. */
     void onPowerCut(SimulatedCrash crash);
 
-    /** A turn threw; the actor's own handler was told already. */
+    /** Called when a turn throws, after the actor's own failure handler. */
     void onFailure(String actor, Throwable failure);
   }
 
@@ -58,16 +58,16 @@ final class VirtualHost implements ActorHost {
     return added;
   }
 
-  /** Ends all turns at once, as a loss of power does. */
+  /** Stops all actors immediately, as a power failure does. */
   void cut() {
     hosted.forEach(Hosted::close);
   }
 
   /**
-   * The process is frozen, at any instruction: some actors have just read the clock for a turn, and
-   * will do its work when the process goes on.
+   * Pauses the process at an arbitrary instruction. Some actors have already read the clock for a
+   * turn, and finish that turn when the process resumes.
    *
-   * @param isInsideTurn asked for each actor
+   * @param isInsideTurn decides for each actor whether it is paused mid-turn
    */
   void pause(BooleanSupplier isInsideTurn) {
     for (Hosted each : hosted) {
@@ -79,9 +79,9 @@ final class VirtualHost implements ActorHost {
   }
 
   /**
-   * Gives the turns that waited while the process was frozen, and ends those that had begun.
+   * Schedules the turns that the pause deferred or interrupted.
    *
-   * @param behindNanos by how much later than others an actor inside of a turn gets a processor
+   * @param behindNanos supplies the extra delay for an actor that was paused mid-turn
    */
   void resume(LongSupplier behindNanos) {
     for (Hosted each : hosted) {
@@ -102,10 +102,10 @@ final class VirtualHost implements ActorHost {
     private boolean parked;
     private int restless;
 
-    /** The time of a turn that has begun, while the process is stopped inside of it. */
+    /** The clock reading of the interrupted turn, while the process is paused mid-turn. */
     private @Nullable Now begun;
 
-    /** Somebody wanted a turn while one had begun: another one follows. */
+    /** Whether the actor was woken mid-turn and needs another turn. */
     private boolean woken;
 
     Hosted(String name, Actor actor, FailureHandler onFailure) {
@@ -117,7 +117,7 @@ final class VirtualHost implements ActorHost {
     @Override
     public void wake() {
       if (begun != null) {
-        woken = true; // it has no processor yet
+        woken = true; // the interrupted turn has not resumed yet
         return;
       }
       if (closed || (next != null && next.nanos() <= world.now() + 1)) {
@@ -161,7 +161,7 @@ final class VirtualHost implements ActorHost {
       turn();
     }
 
-    /** As every host does it: what the turn works on is fixed before the clock is read. */
+    /** Gathers the turn's input before reading the clock, as every host does. */
     private Now beginTurn() {
       Now known = begun;
       if (known == null) {
@@ -172,7 +172,7 @@ final class VirtualHost implements ActorHost {
       return known;
     }
 
-    @SuppressWarnings("CatchAndPrintStackTrace") // nothing is printed; the machine is told
+    @SuppressWarnings("CatchAndPrintStackTrace") // reported to the machine, not printed
     private void turn() {
       Now now = beginTurn();
       begun = null;
@@ -184,7 +184,7 @@ final class VirtualHost implements ActorHost {
       } catch (SimulatedCrash crash) {
         machine.onPowerCut(crash);
         return;
-      } catch (Throwable failure) { // a thread's top, as in production
+      } catch (Throwable failure) { // the top-level handler, as in production
         closed = true;
         onFailure.onFailure(failure);
         machine.onFailure(name, failure);

@@ -21,7 +21,7 @@ final class PendingLoss {
     arm(0);
   }
 
-  /** Forgets everything, for a new disk. */
+  /** Resets all state, for a new disk. */
   void clear() {
     disarm();
     struck = false;

@@ -19,22 +19,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one machine's disk holds durably; survives every crash of the replica. What is written but
- * not synced does not exist here: a store adds a write when its sync is over.
+ * The durable contents of one machine's disk, which survive crashes. A store adds a write only when
+ * its sync has finished.
  */
 public final class SimDisk {
   /** Bytes of log that still fit on a full disk. */
   private static final long RESERVE_BYTES = 20_000;
 
-  /** Told of every change that became durable, after it did. */
+  /** Notified after each write becomes durable. */
   public interface Observer {
-    /** A write is durable; {@code discarded} are the entries that it truncated. */
+    /** Called for a durable write, with the entries that it truncated. */
     void onDurable(DurableWrite write, List<Entry> discarded);
   }
 
   /**
-   * One stored entry: the bytes as the platter has them, what they ought to be, and whether the
-   * copy of its header elsewhere on the platter is whole.
+   * A stored entry: the original, the bytes on disk, and whether the separate header copy is
+   * intact.
    */
   private record Stored(Entry entry, byte[] frame, boolean headerWhole) {
     static Stored whole(Entry entry) {
@@ -83,27 +83,27 @@ public final class SimDisk {
   private long stalledUntilNanos;
   private long writes;
 
-  /** Slot, epoch and hash before the first entry. */
+  /** Returns the slot, epoch and hash that precede the first entry. */
   public LogBase base() {
     return base;
   }
 
-  /** Last slot in the log; the base's when it is empty. */
+  /** Returns the last slot, or the base slot if the log is empty. */
   public long lastSlot() {
     return base.slot() + log.size();
   }
 
-  /** The protocol's own record; null if none was written. */
+  /** Returns the protocol's hard state, or null if none was written. */
   public byte @Nullable [] hardState() {
     return hardState;
   }
 
-  /** The entry as it was written, damaged or not; null if the log does not have it. */
+  /** Returns the entry as originally written, ignoring damage, or null if it is not in the log. */
   public @Nullable Entry entry(long slot) {
     return slot <= base.slot() || slot > lastSlot() ? null : at(slot).entry();
   }
 
-  /** H(slot); null if neither log nor base can tell. */
+  /** Returns the chain hash at a slot, or null if neither the log nor its base has it. */
   public @Nullable ChainHash hashAt(long slot) {
     Entry entry = entry(slot);
     if (entry != null) {
@@ -113,8 +113,8 @@ public final class SimDisk {
   }
 
   /**
-   * Whether it durably holds the entry at {@code slot} with this hash, or a snapshot beyond it;
-   * what it lost by {@link #loseTail} counts as held.
+   * Returns true if the disk holds this entry or a snapshot that covers it. Entries lost through
+   * {@link #loseTail} count as held.
    */
   public boolean holds(long slot, ChainHash hash) {
     if (snapshots.stream().anyMatch(stored -> !stored.damaged && stored.ref.slot() >= slot)) {
@@ -123,12 +123,12 @@ public final class SimDisk {
     return hash.equals(hashAt(slot)) || lost.contains(hash);
   }
 
-  /** Where the complete snapshots were taken, ascending. */
+  /** Returns the slots of the complete snapshots in ascending order. */
   public List<Long> snapshotSlots() {
     return snapshots.stream().map(stored -> stored.ref.slot()).toList();
   }
 
-  /** What the replica remembers of its group; survives what the log survives. */
+  /** Returns the membership file, which is as durable as the log. */
   public SmallFile members() {
     return new SmallFile() {
       @Override
@@ -138,7 +138,7 @@ public final class SimDisk {
 
       @Override
       public void replace(byte[] bytes) {
-        members = bytes.clone(); // finds room on a full disk, too
+        members = bytes.clone(); // succeeds even on a full disk
       }
     };
   }
@@ -158,12 +158,12 @@ public final class SimDisk {
     };
   }
 
-  /** What was on a disk at one time. */
+  /** A point-in-time copy of a disk. */
   public static final class Copy {
     private final SimDisk held = new SimDisk();
   }
 
-  /** A copy of what is on it, as a backup or a snapshot of the volume. */
+  /** Copies the disk, like a backup or a volume snapshot. */
   public Copy copy() {
     Copy copy = new Copy();
     copy.held.take(this);
@@ -171,8 +171,8 @@ public final class SimDisk {
   }
 
   /**
-   * Puts a copy in the place of what is there; for the oracle, entries that are only newer still
-   * count as held, as they were when the protocol counted them.
+   * Restores a copy. For the oracle, the newer entries still count as held, because they were on
+   * disk when the protocol counted them.
    */
   public void putBack(Copy copy) {
     wipeButCountAsHeld();
@@ -202,7 +202,7 @@ public final class SimDisk {
     committed = other.committed;
   }
 
-  /** Number of durable writes so far. */
+  /** Returns the number of durable writes so far. */
   public long writes() {
     return writes;
   }
@@ -210,14 +210,16 @@ public final class SimDisk {
   // Faults.
 
   /**
-   * The next sync fails: an unknown beginning of its writes is durable. The others stay readable in
-   * memory, until the power fails or the next process writes them again.
+   * Makes the next sync fail after persisting an unknown prefix of its writes. The other writes
+   * stay readable in the page cache until the power fails or the next process rewrites them.
    */
   public void failNextSync() {
     syncFails = true;
   }
 
-  /** Memory is gone: what a failed sync left there alone is, too, and all that was built on it. */
+  /**
+   * Drops the writes that a failed sync left only in the page cache, and all that depend on them.
+   */
   public void losePower() {
     Runnable back = platter;
     platter = null;
@@ -226,28 +228,28 @@ public final class SimDisk {
     }
   }
 
-  /** The next read finds a checksum that does not match, though the platter is fine. */
+  /** Makes the next read fail its checksum, although the stored data is intact. */
   public void failNextRead() {
     readFails = true;
   }
 
-  /** Nothing but a small reserve of the log is left until there is room again. */
+  /** Sets whether the disk is full. A full disk has only a small reserve for the log. */
   public void setFull(boolean full) {
     this.full = full;
     reserveBytes = RESERVE_BYTES;
   }
 
-  /** Nothing is written before this time. */
+  /** Blocks writes until the given time. */
   public void stallUntil(long nanos) {
     stalledUntilNanos = Math.max(stalledUntilNanos, nanos);
   }
 
-  /** Time before which nothing is written. */
+  /** Returns the time until which writes are blocked. */
   public long stalledUntilNanos() {
     return stalledUntilNanos;
   }
 
-  /** Ends stalls, fullness and errors to come; what is damaged stays damaged. */
+  /** Ends stalls, frees space and cancels pending errors. Existing damage remains. */
   public void heal() {
     syncFails = false;
     readFails = false;
@@ -257,14 +259,14 @@ public final class SimDisk {
   }
 
   /**
-   * Flips a bit of the entry at a slot and of the copy of its header, so that nothing tells what
-   * stood there; false if it is not there.
+   * Corrupts both an entry and its header copy, so that the entry cannot be identified. Returns
+   * false if the slot is not in the log.
    */
   public boolean rot(long slot, int bit) {
     return rotEntry(slot, bit) && rotHeader(slot);
   }
 
-  /** Flips a bit of the entry at a slot, the copy of its header stays; false if it is not there. */
+  /** Flips a bit in an entry, but not in its header copy. Returns false if the entry is missing. */
   public boolean rotEntry(long slot, int bit) {
     if (entry(slot) == null) {
       return false;
@@ -277,7 +279,7 @@ public final class SimDisk {
     return true;
   }
 
-  /** Damages the copy of an entry's header; false if it is not there. */
+  /** Corrupts an entry's header copy. Returns false if the entry is missing. */
   public boolean rotHeader(long slot) {
     if (entry(slot) == null) {
       return false;
@@ -287,8 +289,8 @@ public final class SimDisk {
   }
 
   /**
-   * Puts the bytes of another entry in the place of one, as a write to a wrong sector does; false
-   * if either is not there.
+   * Overwrites an entry with another one, like a misdirected write. Returns false if either is
+   * missing.
    */
   public boolean misdirect(long slot, long other) {
     if (entry(slot) == null || entry(other) == null) {
@@ -298,14 +300,12 @@ public final class SimDisk {
     return true;
   }
 
-  /**
-   * Whether the entry at a slot is in the log, as it was written, and so the copy of its header.
-   */
+  /** Returns true if the entry is in the log, and both it and its header copy are intact. */
   public boolean isWhole(long slot) {
     return entry(slot) != null && at(slot).isWhole() && at(slot).headerWhole();
   }
 
-  /** Slots in the log whose entries are not as they were written. */
+  /** Returns the slots of the corrupt entries. */
   public List<Long> damaged() {
     List<Long> damaged = new ArrayList<>();
     for (Stored stored : log) {
@@ -316,12 +316,12 @@ public final class SimDisk {
     return damaged;
   }
 
-  /** Whether the entry at a slot is in the log, but not as it was written. */
+  /** Returns true if the entry is in the log but corrupt. */
   public boolean isDamaged(long slot) {
     return entry(slot) != null && !at(slot).isWhole();
   }
 
-  /** Damages the newest snapshot; false if there is none. */
+  /** Corrupts the newest snapshot. Returns false if there is none. */
   public boolean rotSnapshot() {
     if (snapshots.isEmpty()) {
       return false;
@@ -331,12 +331,12 @@ public final class SimDisk {
   }
 
   /**
-   * Loses the last entries though they were synced, as a broken write-ahead log does. The loss is
-   * known when the log is next read: its head is uncertain until the protocol has written that
-   * down.
+   * Drops the last entries although they were synced, like a corrupt write-ahead log. The next
+   * recovery detects the loss, and reports the head as uncertain until the protocol has persisted
+   * that fact.
    *
    * <p>Truncations are rare, and undoing one is the harder case. So if the log was truncated, the
-   * loss reaches back to the most recent truncation instead, see {@link #undoLastTruncation}.
+   * loss extends back to the most recent truncation instead (see {@link #undoLastTruncation}).
    */
   public void loseTail(int entries) {
     if (entries > 0 && undoLastTruncation()) {
@@ -389,8 +389,8 @@ public final class SimDisk {
   }
 
   /**
-   * Loses what stands beside the log, and the last hard state with it: the one before is found, and
-   * nothing tells what is missing.
+   * Loses the marker stored next to the log, and the latest hard state. Recovery finds the previous
+   * hard state and cannot tell what is missing.
    */
   public void loseMarker() {
     hardState = hardStateBefore;
@@ -398,7 +398,7 @@ public final class SimDisk {
     committed = 0;
   }
 
-  /** Forgets everything, as a new disk does; faults to come stay. */
+  /** Erases the disk. Pending I/O errors and stalls remain. */
   public void wipe() {
     platter = null;
     log.clear();
@@ -418,29 +418,29 @@ public final class SimDisk {
   }
 
   /**
-   * Forgets everything but that it was there: for the oracle its entries still count as held, as
-   * they were when the protocol counted them.
+   * Replaces the disk with a new one. For the oracle, its entries still count as held, because they
+   * were on disk when the protocol counted them.
    *
-   * @param record the protocol's own, put there by an operator
+   * @param record the hard state that the operator writes to the new disk
    */
   public void lose(byte[] record) {
     wipeButCountAsHeld();
     hardState = record.clone();
   }
 
-  /** Whether all that was ever synced is there, for all that the disk can tell. */
+  /** Returns the kind of loss of synced data that the disk has detected, if any. */
   Memory memory() {
     return memory;
   }
 
-  /** Last slot that was noted as committed. */
+  /** Returns the last slot recorded as committed. */
   long committed() {
     return committed;
   }
 
-  // What the stores do.
+  // Operations for the stores.
 
-  /** A sync ends here without having written the rest: from now on memory is ahead. */
+  /** Marks the point at which a sync fails. Later writes exist only in the page cache. */
   void leaveInMemory() {
     List<Stored> logThen = List.copyOf(log);
     LogBase baseThen = base;
@@ -460,7 +460,7 @@ public final class SimDisk {
         };
   }
 
-  /** All that can be read is written again, and synced. */
+  /** Rewrites and syncs everything that is readable. */
   void writeAgain() {
     platter = null;
   }
@@ -477,7 +477,7 @@ public final class SimDisk {
     }
   }
 
-  /** Whether this sync fails; asked once for each. */
+  /** Returns true if the current sync must fail. Called once per sync. */
   boolean takeSyncFailure() {
     boolean fails = syncFails;
     syncFails = false;
@@ -488,12 +488,12 @@ public final class SimDisk {
     return full;
   }
 
-  /** What is left of the reserve of a full disk. */
+  /** Returns the remaining reserve of a full disk. */
   long reserveBytes() {
     return reserveBytes;
   }
 
-  /** Whether a write fits; it then takes its part of the reserve. */
+  /** Returns true if a write fits. On a full disk, deducts it from the reserve. */
   boolean takeRoom(long bytes) {
     if (full && bytes > reserveBytes) {
       return false;
@@ -513,13 +513,13 @@ public final class SimDisk {
     return at(slot).frame();
   }
 
-  /** What the copy of the header tells; null if it is damaged. */
+  /** Returns the entry that the header copy identifies, or null if the copy is corrupt. */
   @Nullable Entry header(long slot) {
     Stored stored = at(slot);
     return stored.headerWhole() ? stored.entry() : null;
   }
 
-  /** Writes the copy of a header anew. */
+  /** Rewrites a header copy. */
   void completeHeader(long slot) {
     set(slot, Stored.whole(at(slot).entry()));
   }
@@ -528,7 +528,7 @@ public final class SimDisk {
     log.set((int) (slot - base.slot() - 1), stored);
   }
 
-  /** Applies one write, wholly; returns the entries that it truncated. */
+  /** Applies one write atomically and returns the entries that it truncated. */
   List<Entry> apply(DurableWrite write) {
     writes++;
     pendingLoss.onWrite();
@@ -536,7 +536,7 @@ public final class SimDisk {
     if (state != null) {
       hardStateBefore = hardState;
       hardState = state.clone();
-      memory = Memory.WHOLE; // for the protocol knows, and has written that down
+      memory = Memory.WHOLE; // the protocol has now recorded any loss
     }
     committed = Math.max(committed, write.committed());
     for (Entry entry : write.repair()) {

@@ -22,14 +22,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one running replica on its {@link SimDisk}.
+ * The log store of one running replica, backed by a {@link SimDisk}.
  *
- * <p>The time that a sync takes passes before the log writer's turn, so a crash meanwhile finds
- * nothing written; a crash inside {@link #write} leaves the first few of its writes, each whole, as
- * a write-ahead log does.
+ * <p>Sync latency elapses before the log writer's turn, so a crash during that time persists
+ * nothing. A crash inside {@link #write} persists a prefix of the writes, each atomically, like a
+ * write-ahead log.
  */
 public final class SimLogStore implements LogStore {
-  /** With less of the reserve there is no room for any entry. */
+  /** The reserve below which no entry fits. */
   private static final long LEAST_BYTES = 1_000;
 
   private final SimDisk disk;
@@ -38,7 +38,7 @@ public final class SimLogStore implements LogStore {
   private final SimDisk.Observer observer;
   private boolean recovered;
 
-  /** The log as one incarnation of a replica opens it. */
+  /** Opens the log for one incarnation of a replica. */
   public SimLogStore(SimDisk disk, CrashSwitch crash, SimRandom random, SimDisk.Observer observer) {
     this.disk = disk;
     this.crash = crash;
@@ -195,7 +195,7 @@ public final class SimLogStore implements LogStore {
   @Override
   public void close() {}
 
-  /** The entry at a slot; null if it is damaged. */
+  /** Returns the entry at a slot, or null if it is corrupt. */
   private @Nullable Entry sound(long slot) {
     try {
       Entry entry = Entry.decode(disk.frame(slot));
@@ -206,7 +206,7 @@ public final class SimLogStore implements LogStore {
     }
   }
 
-  /** What the copy of the header of a damaged entry tells. */
+  /** Identifies a corrupt entry from its header copy. */
   private Entry header(long slot) {
     Entry header = disk.header(slot);
     if (header == null) {

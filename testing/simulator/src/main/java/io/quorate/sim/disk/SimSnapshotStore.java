@@ -24,7 +24,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   private final SimDisk disk;
   private final CrashSwitch crash;
 
-  /** The snapshots as one incarnation of a replica opens them. */
+  /** Opens the snapshot store for one incarnation of a replica. */
   public SimSnapshotStore(SimDisk disk, CrashSwitch crash) {
     this.disk = disk;
     this.crash = crash;

@@ -61,7 +61,10 @@ final class Disruptions {
     }
   }
 
-  /** The successor's request does not always reach the leader, which then stays in office. */
+  /**
+   * Transfers leadership. Sometimes drops the successor's requests, so the leader does not step
+   * down.
+   */
   private void transfer(SimNode leader) {
     List<SimNode> others = others(leader);
     if (!others.isEmpty()) {
@@ -79,7 +82,7 @@ final class Disruptions {
     cutAll(node);
   }
 
-  /** Makes one replica miss the leader. */
+  /** Cuts the link from the leader to one replica. */
   void hide(SimNode leader, SimNode from) {
     trace("cuts the link from " + leader.id() + " to " + from.id());
     cut(leader, from);

@@ -177,7 +177,7 @@ final class ElectionMessages implements SimNetwork.Interceptor, World.Listener {
     return events;
   }
 
-  /** Causes the event for which the long hold waits; left to chance, it would be too rare. */
+  /** Causes the event that the long hold waits for, because it would rarely happen on its own. */
   private void onProgress(HeldMessage hold) {
     if (stopped || !hold.equals(longHold)) {
       return;

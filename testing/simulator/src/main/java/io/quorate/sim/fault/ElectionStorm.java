@@ -168,7 +168,9 @@ final class ElectionStorm implements World.Listener {
     }
   }
 
-  /** Replaces the current wait. Runs {@code then} after so many signals, or at the timeout. */
+  /**
+   * Replaces the current wait. Runs {@code then} after {@code count} signals, or at the timeout.
+   */
   private void await(Signal signal, long count, long timeoutNanos, World.Action then) {
     awaited = signal;
     signalsLeft = count;

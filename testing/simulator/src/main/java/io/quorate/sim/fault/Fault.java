@@ -9,17 +9,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault of a schedule, drawn or written before the run begins; its text is one line of a
- * script, so that a schedule can be printed, cut down and replayed.
+ * One fault in a schedule, generated or written before the run starts. Its string form is a script
+ * line, so schedules can be printed, minimised and replayed.
  *
- * @param atNanos when it begins
- * @param place a replica ({@code n2}, {@code leader}, {@code follower}), several joined by {@code
- *     +}, a client ({@code c1}), or the name of a message; "-" if there is none
- * @param other the second place, "-" if there is none
- * @param amount see {@link FaultKind}; 0 if there is none
- * @param forNanos how long it goes on; 0: until healed
- * @param when what must happen from {@code atNanos} on before it begins; null: nothing
- * @param protocol the only one that suffers it; empty: all
+ * @param atNanos the start time
+ * @param place the target: a replica ({@code n2}, {@code leader}, {@code follower}), several
+ *     replicas joined by {@code +}, a client ({@code c1}), a message name, or "-" for none
+ * @param other the second target, or "-" for none
+ * @param amount a parameter defined by the {@link FaultKind}, or 0 for none
+ * @param forNanos the duration, or 0 to last until healed
+ * @param when the condition to wait for after {@code atNanos}, or null for none
+ * @param protocol the only protocol that the fault applies to, or empty for all
  */
 public record Fault(
     FaultKind kind,
@@ -30,18 +30,18 @@ public record Fault(
     long forNanos,
     @Nullable Trigger when,
     String protocol) {
-  /** A script may name these also where they are not on the class path. */
+  /** The built-in backends. A script may name them even if they are not on the class path. */
   private static final Set<String> SHIPPED = Set.of("raft", "vsr", "paxos", "s3");
 
   private static final long DRIFT_PPM_MAX = 250_000;
 
-  /** A fault that begins at its time, whatever the protocol. */
+  /** Creates a fault that has no trigger and applies to all protocols. */
   public Fault(
       FaultKind kind, long atNanos, String place, String other, long amount, long forNanos) {
     this(kind, atNanos, place, other, amount, forNanos, null, "");
   }
 
-  /** Whether a group with this protocol suffers it. */
+  /** Returns true if the fault applies to the given backend. */
   public boolean isFor(String backend) {
     return protocol.isEmpty() || protocol.equals(backend);
   }
@@ -82,9 +82,9 @@ public record Fault(
   }
 
   /**
-   * Reads a line that {@link #toString} or a person wrote.
+   * Parses a script line, such as one from {@link #toString}.
    *
-   * @throws IllegalArgumentException saying what is wrong with it
+   * @throws IllegalArgumentException if the line is invalid
    */
   public static Fault parse(String line) {
     String[] words = Times.joined(line.trim()).split("\\s+");
@@ -188,7 +188,7 @@ public record Fault(
     }
   }
 
-  /** Replicas and clients have names in lower case; other words are as their owners have them. */
+  /** Converts replica and client names to lower case. Other targets are case-sensitive. */
   private static String place(FaultKind kind, String word) {
     return kind.isOfReplicas() ? word.toLowerCase(Locale.ROOT) : word;
   }

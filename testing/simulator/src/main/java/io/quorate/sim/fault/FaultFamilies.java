@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Draws schedules. Every family has a random stream of its own: leaving one out changes nothing
- * about the others.
+ * Generates random fault schedules. Each family has its own random stream, so omitting one does not
+ * affect the others.
  */
 public final class FaultFamilies {
-  /** All families that can be drawn. */
+  /** Families that apply to all protocols. */
   public static final List<String> ALL =
       List.of(
           "crash",
@@ -54,16 +54,16 @@ public final class FaultFamilies {
           "store-deny");
 
   /**
-   * Families that only concern protocols that get back from other replicas what a disk has lost. An
-   * entry is damaged on at most as many disks as may be lost altogether, those that other families
-   * damaged for good included; nobody halts for it.
+   * Families for protocols that repair lost data from other replicas. An entry is never corrupted
+   * on more disks than the group can lose, including disks that other families damaged permanently.
+   * No replica halts because of it.
    */
   public static final List<String> REPAIRED = List.of("log-rot", "disk-lost");
 
   /** Families that only concern protocols whose members may change. */
   public static final List<String> CHANGING = List.of("members");
 
-  /** The family that {@code swarm} does not draw: it must be named, as in {@code swarm,upgrade}. */
+  /** A family that {@code swarm} never selects. It must be named, as in {@code swarm,upgrade}. */
   public static final String UPGRADE = "upgrade";
 
   private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
@@ -72,17 +72,17 @@ public final class FaultFamilies {
   private static final long YEAR = 365 * 86_400 * SECOND;
 
   /**
-   * Two clocks that are this fast and this slow run apart by just under 1 %, which is the {@code
-   * clock-drift-max-permille} of every drawn configuration.
+   * Maximum drift of one clock. Two clocks at opposite extremes diverge by just under 1%, which is
+   * the {@code clock-drift-max-permille} of every random configuration.
    */
   private static final long DRIFT_PPM_MAX = 4_975;
 
   private FaultFamilies() {}
 
   /**
-   * Draws the faults of one family.
+   * Generates the faults of one family.
    *
-   * @param meanGapNanos mean time between two of them
+   * @param meanGapNanos the mean time between two faults
    */
   public static List<Fault> draw(
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
@@ -105,7 +105,7 @@ public final class FaultFamilies {
         faults.add(one(family, random, nodes, clients, whole));
       }
       if (family.equals("store-deny")) {
-        break; // what is denied again and again is gone
+        break; // repeated denials would look like data loss
       }
       at += 1_000_000 + random.exponential(meanGapNanos);
     }
@@ -253,7 +253,7 @@ public final class FaultFamilies {
     return other.equals(node) ? "n" + (1 + other.charAt(1) % nodes) : other;
   }
 
-  /** Mostly one, sometimes several. */
+  /** Picks the target replicas: usually one, sometimes several. */
   private static String crowd(SimRandom random, int nodes, String node) {
     if (nodes == 1 || random.chance(0.7)) {
       return node;

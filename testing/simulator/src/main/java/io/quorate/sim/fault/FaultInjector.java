@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Does to a cluster what a schedule says, when it says so. */
+/** Applies a fault schedule to a cluster. */
 public final class FaultInjector {
   private final World world;
   private final MemberOperator operator;
@@ -32,7 +32,7 @@ public final class FaultInjector {
   private boolean stopped;
   private long injected;
 
-  /** An injector for one run whose script may also write and read. */
+  /** Creates an injector for one run. The script's writes and reads go to {@code calls}. */
   public FaultInjector(World world, SimCluster cluster, ScriptCalls calls) {
     this.calls = calls;
     this.world = world;
@@ -41,7 +41,7 @@ public final class FaultInjector {
     this.triggers = new Triggers(world, cluster, this::strike);
   }
 
-  /** Plans all faults of a schedule. */
+  /** Schedules the given faults. */
   public void plan(List<Fault> schedule) {
     if (schedule.stream().anyMatch(fault -> fault.kind().family().equals("members"))) {
       cluster.expectChanges();
@@ -65,7 +65,7 @@ public final class FaultInjector {
     }
   }
 
-  /** Ends all that goes on, and does nothing any more. */
+  /** Ends all active faults and cancels future ones. */
   public void stop() {
     stopped = true;
     world.tell(TraceKind.FAULT, "world", null, TraceLine.END_OF_FAULTS, 0);
@@ -79,16 +79,16 @@ public final class FaultInjector {
     cluster.heal();
   }
 
-  /** Faults done so far. */
+  /** Returns the number of faults injected so far. */
   public long injected() {
     return injected;
   }
 
-  /** Does it now, whatever time it says. */
+  /** Injects a fault immediately, ignoring its start time. */
   public void apply(Fault fault) {
     striking = new Strike(fault);
     carryOut(fault);
-    striking = new Strike(""); // what is still to come of it is told by those whom it strikes
+    striking = new Strike(""); // the targets trace any later consequences
   }
 
   private void carryOut(Fault fault) {
@@ -158,7 +158,7 @@ public final class FaultInjector {
           STORE_HOLD ->
           store(fault, bucket(fault));
       case WIPE -> {
-        bucket(fault); // what a disk alone holds must not be taken away
+        bucket(fault); // never wipe data that exists only on disks
         each(
             fault.place(),
             node -> {
@@ -279,7 +279,7 @@ public final class FaultInjector {
     }
   }
 
-  /** Ends a fault once another replica than this leads, at the latest when its time is over. */
+  /** Ends a fault after another replica becomes leader, or at the deadline. */
   private void afterTakeover(Fault fault, String node, long untilNanos, World.Action end) {
     SimNode leader = cluster.leader();
     boolean another = leader != null && !leader.id().value().equals(node);
@@ -320,8 +320,7 @@ public final class FaultInjector {
           switch (fault.kind()) {
             case CRASH -> {
               node.crash();
-              if (fault.atNanos() / 1_000_000 % 2
-                  == 0) { // else it was the machine: it tells nobody
+              if (fault.atNanos() / 1_000_000 % 2 == 0) { // otherwise the machine fails silently
                 breakConnections(fault, node);
               }
               later(fault, node::start);
@@ -369,7 +368,7 @@ public final class FaultInjector {
         });
   }
 
-  /** Does something to a single message; {@code amount} says which one from now on. */
+  /** Drops or delays the n-th message from now, where n is the fault's {@code amount}. */
   private void next(Fault fault, long lateNanos) {
     cluster
         .network()
@@ -383,7 +382,7 @@ public final class FaultInjector {
       striking.spares("nothing was sent yet");
       return;
     }
-    // A number stands for the so-manyth kind that this run has seen: schedules know no protocol.
+    // Schedules are protocol-independent, so a number selects among the message types seen so far.
     String kind =
         fault.place().startsWith("no.")
             ? seen.get(Integer.parseInt(fault.place().substring(3)) % seen.size())
@@ -407,7 +406,7 @@ public final class FaultInjector {
               node.expectHalt();
               node.disk().failNextRead();
             }
-            case FILL_DISK -> { // nobody halts for that
+            case FILL_DISK -> { // must not cause a halt
               node.disk().setFull(true);
               later(fault, () -> node.disk().setFull(false));
             }
@@ -435,7 +434,7 @@ public final class FaultInjector {
         if (cluster.bucket() == null) {
           node.loseDisk();
         } else {
-          node.wipe(); // nothing is to be recovered: the store is the state
+          node.wipe(); // no recovery needed: the state is in the object store
         }
         world.after(Math.max(1, fault.forNanos()), node::start);
       }
@@ -452,8 +451,8 @@ public final class FaultInjector {
   }
 
   /**
-   * Only where the others can tell: they have met the replica in a start that the copy does not
-   * know. If some were away meanwhile, nobody could.
+   * Rolls a disk back, but only if the peers can detect it. They must all have seen an incarnation
+   * of the replica that is newer than the copy.
    */
   private void rollBack(Fault fault, SimNode node) {
     if (!expend(node)) {
@@ -477,7 +476,7 @@ public final class FaultInjector {
         });
   }
 
-  /** Damage of which the disk knows what it was: nobody may halt for it. */
+  /** Corrupts an entry in a way that leaves it identifiable. This must not cause a halt. */
   private void rotEntry(Fault fault, SimNode node) {
     SimDisk disk = node.disk();
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
@@ -502,7 +501,10 @@ public final class FaultInjector {
     }
   }
 
-  /** The name of the place now: {@code leader} and {@code follower} depend on when one asks. */
+  /**
+   * Resolves a target. The meaning of {@code leader} and {@code follower} depends on the current
+   * roles.
+   */
   private String name(String place) {
     String name = nameNow(place);
     if (!name.equals(place)) {

@@ -3,48 +3,47 @@
 package io.quorate.sim.fault;
 
 /**
- * What can be done to a world. The word is what scripts and reproductions say; the family is what
- * can be switched on and off as a whole.
+ * The kinds of fault. Each has a keyword for scripts, and belongs to a family that is enabled or
+ * disabled as a whole.
  */
 public enum FaultKind {
   /** Cuts the power of a replica; it restarts when the fault ends. */
   CRASH("crash", "crash"),
-  /** Cuts the power inside the {@code amount}-th effect of a replica from then on. */
+  /** Cuts the power of a replica at its {@code amount}-th I/O call from then on. */
   CRASH_WITHIN("crash-within", "crash"),
   /** Starts a replica. */
   RESTART("restart", "crash"),
-  /** Freezes a process; {@code amount} 1: a sync that has begun goes on. */
+  /** Pauses a process. If {@code amount} is 1, a sync in progress completes. */
   PAUSE("pause", "pause"),
   /** Cuts a replica off from the others. */
   ISOLATE("isolate", "partition"),
-  /** Cuts the group in two: those named, and the others. */
+  /** Partitions the named replicas from the others. */
   PARTITION("partition", "partition"),
-  /** Cuts both directions between two places, which may be a client and a replica. */
+  /** Cuts both directions between two endpoints, which may be a client and a replica. */
   CUT("cut", "partition"),
   /** Cuts one direction. */
   CUT_ONE_WAY("cut-one-way", "partition"),
-  /** Nothing that a replica sends to others arrives. */
+  /** Drops all messages from a replica to its peers. */
   MUTE("mute", "partition"),
-  /** Nothing that others send to a replica arrives. */
+  /** Drops all messages to a replica from its peers. */
   DEAFEN("deafen", "partition"),
-  /** Cuts a replica off and joins it again, every {@code amount} nanoseconds. */
+  /** Alternately isolates and reconnects a replica, every {@code amount} nanoseconds. */
   FLAP("flap", "flap"),
-  /** Holds everything back from one place to another, and lets it go at once. */
+  /** Holds all messages on one link, then releases them in a burst. */
   CLOG("clog", "clog"),
   /**
-   * Holds back what others send to a replica until {@code amount} nanoseconds after another one has
-   * begun to lead.
+   * Holds messages to a replica until {@code amount} nanoseconds after another one becomes leader.
    */
   HOLD_UP("hold-up", "takeover"),
-  /** Adds {@code amount} nanoseconds to everything that a replica sends or gets. */
+  /** Delays all messages to and from a replica by {@code amount} nanoseconds. */
   SLOW("slow", "slow"),
-  /** Loses {@code amount} in a thousand frames everywhere. */
+  /** Drops {@code amount} per thousand frames on all links. */
   LOSE("lose", "loss"),
-  /** Loses all messages of one kind everywhere. */
+  /** Drops all messages of one type on all links. */
   DROP_KIND("drop-kind", "kind"),
   /** Cuts a client off from a replica. */
   CUT_CLIENT("cut-client", "client"),
-  /** A disk writes nothing for a while. */
+  /** Blocks writes to a disk temporarily. */
   STALL_DISK("stall-disk", "disk-stall"),
   /** The next sync of a disk fails: the replica halts, and is restarted. */
   FAIL_SYNC("fail-sync", "disk-error"),
@@ -63,39 +62,42 @@ public enum FaultKind {
    */
   LOSE_TAIL("lose-tail", "disk-tail"),
   /**
-   * The same, and what tells of the loss is gone, too: the disk has an older hard state, and nobody
-   * knows how much is missing.
+   * Like {@code LOSE_TAIL}, but also loses the marker. The disk has an older hard state, and the
+   * extent of the loss is unknown.
    */
   LOSE_MARKER("lose-marker", "disk-tail"),
-  /** Cuts the power of a replica for good; it recovers on a new disk that was prepared for that. */
+  /** Crashes a replica and destroys its disk. It restarts on a new disk prepared for recovery. */
   LOSE_DISK("lose-disk", "disk-lost"),
   /**
-   * Restarts a replica and, when the fault ends, puts a copy of its disk from before in place, or
-   * an empty disk with {@code amount} 1; later an operator recovers it.
+   * Restarts a replica. When the fault ends, replaces its disk with a copy from before the restart,
+   * or with an empty disk if {@code amount} is 1. An operator recovers it later.
    */
   ROLL_BACK("roll-back", "old-copy"),
-  /** A wall clock is set by {@code amount} nanoseconds. */
+  /** Steps a wall clock by {@code amount} nanoseconds. */
   STEP_CLOCK("step-clock", "clock"),
-  /** Ends everything that goes on. */
+  /** Ends all active faults. */
   HEAL("heal", "heal"),
-  /** Nobody reaches the object store. */
+  /** Makes the object store unreachable for all replicas. */
   STORE_OUTAGE("store-outage", "store-outage"),
-  /** A replica does not reach the object store. */
+  /** Makes the object store unreachable for one replica. */
   STORE_CUT("store-cut", "store-cut"),
   /**
-   * Adds {@code amount} nanoseconds to every request for some keys: the place is a part of their
-   * text, {@code p.3} for one of the partitions over which a store spreads its keys.
+   * Delays requests for some keys by {@code amount} nanoseconds. The target is a substring of the
+   * keys, or a key partition such as {@code p.3}.
    */
   STORE_SLOW("store-slow", "store-slow"),
-  /** Answers requests beyond {@code amount} a second with 503. */
+  /** Returns 503 for requests beyond {@code amount} per second. */
   STORE_THROTTLE("store-throttle", "store-throttle"),
-  /** Answers {@code amount} in a thousand requests with 500, executed or not. */
+  /** Returns 500 for {@code amount} per thousand requests, which may still be executed. */
   STORE_ERROR("store-error", "store-error"),
-  /** Loses {@code amount} in a thousand requests, or the answers to them. */
+  /** Drops the request or the response for {@code amount} per thousand requests. */
   STORE_LOSE("store-lose", "store-lose"),
-  /** Executes {@code amount} in a thousand writes after their senders gave up. */
+  /** Executes {@code amount} per thousand writes after their senders have timed out. */
   STORE_LATE("store-late", "store-late"),
-  /** Answers {@code amount} in a thousand writes that meet another one for their key with 409. */
+  /**
+   * Returns 409 for {@code amount} per thousand writes that race with another write to the same
+   * key.
+   */
   STORE_CONFLICT("store-conflict", "store-conflict"),
   /**
    * Catches the next {@code amount} writes of one kind ({@code create}, {@code replace}, {@code
@@ -110,14 +112,14 @@ public enum FaultKind {
   ROT_HEADER("rot-header", "log-rot"),
   /** An entry is overwritten by the one before it, {@code amount} slots before the end. */
   MISDIRECT("misdirect", "log-rot"),
-  /** The object store has no room for anything. */
+  /** Makes the object store run out of space. */
   STORE_FULL("store-full", "store-full"),
   /**
-   * Answers reads of some keys as if nothing were there. Only for keys that a protocol knows to be
-   * there: what it has not seen may well be absent.
+   * Makes reads of some keys return "not found". Use it only for keys that the protocol knows to
+   * exist, because any other key may legitimately be absent.
    */
   STORE_DENY("store-deny", "store-deny"),
-  /** All connections of a replica break, and are there again at once: it lives on. */
+  /** Resets all connections of a running replica. They reconnect immediately. */
   RESET("reset", "reset"),
   /** A new machine joins the group. */
   ADD("add", "members"),
@@ -125,19 +127,19 @@ public enum FaultKind {
   REMOVE("remove", "members"),
   /** A new machine takes the place of a replica. */
   REPLACE("replace", "members"),
-  /** One of these, or a learner, as {@code amount} and the group decide. */
+  /** Makes a random membership change, which may involve a learner; {@code amount} is its seed. */
   CHANGE_MEMBERS("change-members", "members"),
-  /** A new machine joins the group for good without a vote. */
+  /** A new machine joins the group as a permanent non-voting member. */
   ADD_LEARNER("add-learner", "members"),
   /** Loses the next message from one replica to another, or the {@code amount}-th from then on. */
   DROP("drop", "message"),
-  /** The same message arrives so much later, and others may overtake it. */
+  /** Delays one message, selected as for {@code DROP}. Later messages may overtake it. */
   DELAY("delay", "message"),
-  /** The store creates the next object that it is asked for, and its answer is lost. */
+  /** The store executes the next create request, but the response is lost. */
   STORE_LOSE_ANSWER("store-lose-answer", "message"),
-  /** No harm: the script's own client writes the number that stands for the place. */
+  /** Not a fault: the script's client writes the number given as the target. */
   WRITE("write", "call"),
-  /** The same client reads what was written last. */
+  /** Not a fault: the script's client reads the last written value. */
   READ("read", "call"),
   /** Causes elections and holds their messages until later events; {@code amount} is its seed. */
   ELECTION_STORM("election-storm", "election"),
@@ -156,12 +158,12 @@ public enum FaultKind {
     this.family = family;
   }
 
-  /** The word in scripts. */
+  /** Returns the keyword used in scripts. */
   public String word() {
     return word;
   }
 
-  /** What it belongs to when faults are chosen by name. */
+  /** Returns the name of the fault family. */
   public String family() {
     return family;
   }
@@ -181,7 +183,7 @@ public enum FaultKind {
     };
   }
 
-  /** How many places it is done to, or between. */
+  /** Returns the number of targets that the fault takes. */
   public int places() {
     return switch (this) {
       case LOSE, HEAL, CHANGE_MEMBERS, READ, ELECTION_STORM -> 0;
@@ -192,17 +194,17 @@ public enum FaultKind {
     };
   }
 
-  /** Whether its places are replicas or clients, rather than words of its own. */
+  /** Returns true if the targets are names of replicas or clients. */
   public boolean isOfReplicas() {
     return this != DROP_KIND && this != STORE_SLOW && this != STORE_HOLD && this != WRITE;
   }
 
-  /** Whether only a group can suffer it that has its log in an object store. */
+  /** Returns true if the fault requires a backend with an object store. */
   public boolean needsStore() {
     return this == WIPE || word.startsWith("store-");
   }
 
-  /** Whether it takes an amount of nanoseconds. */
+  /** Returns true if the amount is a duration in nanoseconds. */
   boolean takesTime() {
     return switch (this) {
       case FLAP, HOLD_UP, SLOW, STEP_CLOCK, STORE_SLOW -> true;
@@ -210,7 +212,7 @@ public enum FaultKind {
     };
   }
 
-  /** Whether it takes a plain number. */
+  /** Returns true if the amount is a plain number. */
   boolean takesNumber() {
     return switch (this) {
       case CRASH_WITHIN, PAUSE, LOSE, ROT, LOSE_TAIL, LOSE_MARKER, ROLL_BACK -> true;

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the members of a group as an operator would, at whatever moment. */
+/** Simulates an operator who changes the membership at arbitrary times. */
 final class MemberOperator {
   private static final int VOTERS_MAX = 5;
 
@@ -64,7 +64,7 @@ final class MemberOperator {
     }
   }
 
-  /** With a shared store machines are started and switched off, and nobody is asked. */
+  /** Starts or stops a machine. With a shared store, this needs no membership request. */
   private void comeOrGo(SimRandom random) {
     List<SimNode> there =
         cluster.nodes().stream().filter(n -> !n.isGone() && !stopping.contains(n.id())).toList();
@@ -95,7 +95,10 @@ final class MemberOperator {
     return new MemberChange.Replace(gone, node, node + ":1");
   }
 
-  /** Keeps as many voters as the group was founded with, or three, so that some may fail. */
+  /**
+   * Picks a random change. For fault tolerance, keeps at least three voters, or the initial number
+   * if that is lower.
+   */
   private @Nullable MemberChange drawn(Configuration now, SimRandom random) {
     int least = Math.min(3, cluster.members().size());
     List<Member> learners =

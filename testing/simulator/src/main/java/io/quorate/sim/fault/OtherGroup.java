@@ -68,7 +68,7 @@ final class OtherGroup {
     }
   }
 
-  /** Changes one replica, and lets it meet the others. */
+  /** Changes one replica at random, then performs its handshakes with the others. */
   private void step(Directory changed) {
     switch (random.below(3)) {
       case 0 -> changed.replica = changed.start();

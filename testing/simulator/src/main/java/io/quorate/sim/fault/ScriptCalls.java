@@ -5,7 +5,7 @@ package io.quorate.sim.fault;
 /** Makes the calls that a script asks for by {@code write} and {@code read}. */
 public interface ScriptCalls {
 
-  /** Writes a number, now. */
+  /** Submits a write of the given value. */
   default void write(long value) {
     throw new IllegalArgumentException("\"write\" needs the simulator's own state machine");
   }

@@ -5,7 +5,7 @@ package io.quorate.sim.fault;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** A fault as it strikes, for people: whom, if the schedule does not name them, and whom not. */
+/** The trace text of an injected fault, including its resolved and skipped targets. */
 final class Strike {
   private final Object fault;
   private final Set<String> known = new LinkedHashSet<>();
@@ -14,12 +14,12 @@ final class Strike {
     this.fault = fault;
   }
 
-  /** Who is meant. */
+  /** Records a resolved target. */
   void on(String name) {
     known.add(name);
   }
 
-  /** Nothing happens, and why. */
+  /** Records why the fault was skipped. */
   void spares(String why) {
     known.add(why);
   }

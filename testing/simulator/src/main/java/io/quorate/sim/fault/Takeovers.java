@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is hard about a change of leaders, as faults that follow on each other within about an
- * election timeout. Drawn one by one they meet once in thousands of worlds.
+ * Generates difficult leader changes: sequences of faults within about one election timeout.
+ * Independent random faults would produce them only once in thousands of runs.
  */
 final class Takeovers {
   private static final long MILLI = 1_000_000;
 
   private Takeovers() {}
 
-  /** The faults of one change of leaders that begins at this time. */
+  /** Generates the faults for one leader change that starts at the given time. */
   static List<Fault> draw(SimRandom random, int nodes, long at) {
-    // Schedules know no protocol: some of these times are near the election timeout of any.
+    // Schedules are protocol-independent, so this range covers every election timeout.
     long patience = random.logBetween(40, 1_500) * MILLI;
     return switch (random.below(4)) {
       case 0, 1 -> heardLate(random, at);
@@ -27,8 +27,8 @@ final class Takeovers {
   }
 
   /**
-   * The leader is no longer heard, while the answers to what it said before are held up: they reach
-   * it when another one leads, and before it gives up.
+   * Mutes the leader and delays the responses to its earlier messages. They arrive after a new
+   * leader is elected, but before the old one steps down.
    */
   private static List<Fault> heardLate(SimRandom random, long at) {
     long after = micros(random.logBetween(5 * MILLI, 150 * MILLI));
@@ -39,8 +39,8 @@ final class Takeovers {
   }
 
   /**
-   * The leader is gone, questions of candidates are held up, and voters restart in between: a voter
-   * meets several candidates of one epoch.
+   * Crashes the leader, delays vote requests and restarts voters, so that a voter sees several
+   * candidates in one epoch.
    */
   private static List<Fault> ballots(SimRandom random, int nodes, long at, long patience) {
     List<Fault> faults = new ArrayList<>();
@@ -58,8 +58,8 @@ final class Takeovers {
   }
 
   /**
-   * A leader that is cut off goes on writing; it returns, with a longer log than the others, when
-   * its successor dies.
+   * Isolates a leader, which keeps appending. It returns with the longest log when its successor
+   * crashes.
    */
   private static List<Fault> longerLog(SimRandom random, int nodes, long at, long patience) {
     long back = at + 2 * patience;

@@ -9,7 +9,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times as scripts have them: {@code 2s}, {@code 1.5s}, {@code 300ms}, {@code 20us}. */
+/**
+ * Parses and formats durations in scripts: {@code 2s}, {@code 1.5s}, {@code 300ms}, {@code 20us}.
+ */
 public final class Times {
   private static final Map<String, Long> UNITS = units();
   private static final Pattern TIME = Pattern.compile("([+-]?[0-9.]+)\\s*(\\p{L}+)");
@@ -26,7 +28,7 @@ public final class Times {
     return units;
   }
 
-  /** Nanoseconds as text that {@link #nanos} reads back exactly. */
+  /** Formats a duration so that {@link #nanos} parses it without loss. */
   public static String text(long nanos) {
     if (nanos % 1_000_000_000 == 0) {
       return nanos / 1_000_000_000 + "s";
@@ -38,9 +40,9 @@ public final class Times {
   }
 
   /**
-   * Text as nanoseconds.
+   * Parses a duration into nanoseconds.
    *
-   * @throws IllegalArgumentException if it is no time
+   * @throws IllegalArgumentException if the text is not a duration
    */
   public static long nanos(String text) {
     Matcher matcher = TIME.matcher(text.strip());
@@ -62,7 +64,7 @@ public final class Times {
     return new IllegalArgumentException("\"" + text + "\" is no time such as 2s, 1.5s or 300ms");
   }
 
-  /** A line in which no time has a space before its unit. */
+  /** Removes the spaces between numbers and their time units. */
   static String joined(String line) {
     return SPACED.matcher(line).replaceAll("$1$2");
   }

@@ -5,7 +5,7 @@ package io.quorate.sim.fault;
 import java.util.Locale;
 
 /**
- * What a fault waits for, instead of a time. Its text stands between {@code when} and the fault:
+ * A condition that starts a fault. In a script, it appears between {@code when} and the fault:
  *
  * <pre>
  * when n2 leads crash n2
@@ -15,18 +15,19 @@ import java.util.Locale;
  * when n1 sends RequestVote crash n1
  * </pre>
  *
- * @param who a replica, {@code somebody}, or {@code another} than led before
- * @param deed what it must do
- * @param message kind of the message that it must send; empty for other deeds
+ * @param who a replica, {@code somebody} for any replica, or {@code another} for any but the
+ *     previous leader
+ * @param deed the action to wait for
+ * @param message the message type to wait for, or empty for other actions
  */
 public record Trigger(String who, Deed deed, String message) {
-  /** What a replica can do that others wait for. */
+  /** An action of a replica that can trigger a fault. */
   public enum Deed {
-    /** It begins to lead. */
+    /** The replica becomes leader. */
     LEADS,
-    /** It learns that an entry is committed. */
+    /** The replica learns that an entry is committed. */
     COMMITS,
-    /** It sends a message of some kind. */
+    /** The replica sends a message of a given type. */
     SENDS;
 
     private String word() {
@@ -36,10 +37,10 @@ public record Trigger(String who, Deed deed, String message) {
 
   private static final String ANY_COMMIT = "an entry is committed";
 
-  /** A condition, and the place of the first word behind it. */
+  /** A parsed condition and the index of the next word. */
   record Read(Trigger trigger, int next) {}
 
-  /** Reads the condition that begins at a word. */
+  /** Parses the condition that starts at word {@code at}. */
   static Read read(String[] words, int at, String line) {
     if (at + 4 <= words.length
         && String.join(" ", words[at], words[at + 1], words[at + 2], words[at + 3])

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Waits for what some faults of a schedule wait for, and strikes once for each of them. */
+/** Watches for trigger conditions and injects each triggered fault once. */
 final class Triggers {
   private final World world;
   private final SimCluster cluster;
   private final Consumer<Fault> strike;
   private final List<Waiting> waiting = new ArrayList<>();
 
-  /** A fault, and who led when it began to wait: nobody else is "another". */
+  /** A pending fault, and the leader when it was armed, which {@code another} excludes. */
   private static final class Waiting {
     final Fault fault;
     final Trigger trigger;
@@ -39,7 +39,7 @@ final class Triggers {
     this.strike = strike;
   }
 
-  /** From the fault's own time on, lets it strike once what it waits for has happened. */
+  /** Arms the trigger at the fault's start time. */
   void await(Fault fault, Trigger trigger) {
     world.at(
         fault.atNanos(),
@@ -64,7 +64,7 @@ final class Triggers {
       Waiting each = waiting.get(i);
       if (happens(each, kind, at, what)) {
         waiting.remove(i--);
-        // Not in the middle of what the replica does: it ends its turn first.
+        // Let the replica finish its turn first.
         world.at(world.now(), () -> strike.accept(each.fault));
       }
     }

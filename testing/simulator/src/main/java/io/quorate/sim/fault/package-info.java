@@ -1,11 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Faults as data: drawn or written before a run, printed as a script, cut down to what
- * matters.
+ * SPI: Fault schedules, which can be generated, scripted, printed and minimised.
  *
- * <p>Starting points: {@link io.quorate.sim.fault.FaultKind} for what can go wrong, {@link
- * io.quorate.sim.fault.FaultInjector} for what is then done.
+ * <p>Starting points: {@link io.quorate.sim.fault.FaultKind} lists the faults, and {@link
+ * io.quorate.sim.fault.FaultInjector} applies them.
  */
 @NullMarked
 package io.quorate.sim.fault;

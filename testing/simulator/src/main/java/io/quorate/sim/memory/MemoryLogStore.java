@@ -22,10 +22,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log store that keeps its frames in a map, and the headers in another: the smallest thing that
- * passes the contract.
- */
+/** A minimal log store that satisfies the contract. It keeps frames and headers in two maps. */
 public final class MemoryLogStore implements LogStore {
   private final Disk disk;
 
@@ -33,7 +30,7 @@ public final class MemoryLogStore implements LogStore {
     this.disk = disk;
   }
 
-  /** The map, which outlives the stores opened on it. Safe for several threads. */
+  /** The stored data, which outlives the stores opened on it. Thread-safe. */
   public static final class Disk {
     private final TreeMap<Long, byte[]> frames = new TreeMap<>();
     private final TreeMap<Long, byte[]> headers = new TreeMap<>();
@@ -65,7 +62,7 @@ public final class MemoryLogStore implements LogStore {
       if (frame == null) {
         throw new IllegalArgumentException("no entry at slot " + slot);
       }
-      // Entries handed out before share the old bytes; a disk that rots does not change them.
+      // Copy first, because entries that were already returned share the old bytes.
       byte[] damaged = frame.clone();
       damaged[offset] ^= 0x10;
       frames.put(slot, damaged);
@@ -117,7 +114,7 @@ public final class MemoryLogStore implements LogStore {
       headers.put(entry.slot(), EntryHeader.copyOf(entry));
     }
 
-    /** The entry at a slot; null if it is damaged. */
+    /** Returns the entry at a slot, or null if it is corrupt. */
     private @Nullable Entry sound(long slot) {
       byte[] frame = frames.get(slot);
       try {

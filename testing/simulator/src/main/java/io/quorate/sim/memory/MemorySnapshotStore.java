@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A snapshot store that keeps its streams in a map: the smallest thing that passes the contract.
- */
+/** A minimal snapshot store that satisfies the contract. It keeps snapshots in a map. */
 public final class MemorySnapshotStore implements SnapshotStore {
   private final Disk disk;
 
@@ -28,7 +26,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     this.disk = disk;
   }
 
-  /** The map, which outlives the stores opened on it. Safe for several threads. */
+  /** The stored data, which outlives the stores opened on it. Thread-safe. */
   public static final class Disk {
     private final Map<SnapshotRef, byte[]> complete = new LinkedHashMap<>();
     private final Map<String, byte[]> partial = new LinkedHashMap<>();

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * One direction between two places. Faults overlap, so they are counted rather than switched: the
- * link is whole again when all of them ended.
+ * A one-way link between two endpoints. Faults can overlap, so they are counted, and the link
+ * recovers when all have ended.
  */
 public final class Link {
-  /** What {@link #single} takes for "never arrives". */
+  /** The delay that makes {@link #single} drop the message. */
   public static final long LOST = -1;
 
   private static final long CROWD_BYTES = 1_000;
 
-  /** Something that is to be done to one message, after so many others. */
+  /** A pending drop or delay of one future message. */
   private static final class Single {
     private int left;
     private final long lateNanos;
@@ -49,7 +49,7 @@ public final class Link {
     this.profile = profile;
   }
 
-  /** Loses everything until {@link #mend}. */
+  /** Drops all messages until {@link #mend}. */
   public void cut() {
     cuts++;
   }
@@ -59,7 +59,7 @@ public final class Link {
     cuts = Math.max(0, cuts - 1);
   }
 
-  /** Holds back what arrives until {@link #unclog}; then all of it comes at once. */
+  /** Holds arriving messages until {@link #unclog} releases them in a burst. */
   public void clog() {
     clogs++;
   }
@@ -70,17 +70,17 @@ public final class Link {
     release();
   }
 
-  /** Adds a delay to every message; a negative one takes it away again. */
+  /** Adds a delay to every message. A negative value reduces it. */
   public void slow(long nanos) {
     extraNanos = Math.max(0, extraNanos + nanos);
   }
 
-  /** Adds to the share of lost frames; a negative one takes it away again. */
+  /** Increases the frame loss rate. A negative value reduces it. */
   public void lose(double rate) {
     extraLossRate = Math.max(0, extraLossRate + rate);
   }
 
-  /** Loses messages of one kind until {@link #passKind}. */
+  /** Drops messages of one type until {@link #passKind}. */
   public void dropKind(String name) {
     droppedKinds.merge(name, 1, Integer::sum);
   }
@@ -90,14 +90,12 @@ public final class Link {
     droppedKinds.computeIfPresent(name, (kind, times) -> times == 1 ? null : times - 1);
   }
 
-  /** Loses the so-manyth message from now on, or lets it arrive so much later. */
+  /** Drops or delays the n-th message from now, counting from 1. */
   public void single(int number, long lateNanos) {
     singles.add(new Single(number, lateNanos));
   }
 
-  /**
-   * Counts one message: 0 if nothing is to be done to it, {@link #LOST}, or by how much it is late.
-   */
+  /** Counts a message and returns its extra delay, 0 for none, or {@link #LOST}. */
   long nextIsLate() {
     long late = 0;
     for (int i = 0; i < singles.size(); i++) {
@@ -110,7 +108,7 @@ public final class Link {
     return late;
   }
 
-  /** Ends all faults, and replaces the profile by one without any. */
+  /** Ends all faults, including those in the link's profile. */
   public void heal() {
     cuts = 0;
     clogs = 0;
@@ -122,7 +120,7 @@ public final class Link {
     release();
   }
 
-  /** Whether nothing passes. */
+  /** Returns true if the link drops all messages. */
   public boolean isCut() {
     return cuts > 0;
   }
@@ -131,7 +129,7 @@ public final class Link {
     return !droppedKinds.isEmpty() && droppedKinds.containsKey(kind);
   }
 
-  /** How many of {@code count} messages of a frame get through. */
+  /** Returns how many of a frame's {@code count} messages are delivered. */
   int survivors(int count) {
     if (cuts > 0) {
       return 0;
@@ -159,18 +157,19 @@ public final class Link {
         });
   }
 
-  /** Carries something that may arrive before what was sent earlier. */
+  /** Sends a message that may overtake earlier ones. */
   void carryAhead(long sizeBytes, World.Action arrival) {
     world.at(world.now() + delay(sizeBytes), () -> arrive(arrival));
   }
 
-  /** Carries something that others overtake meanwhile. */
+  /** Sends a delayed message that later ones may overtake. */
   void carryLate(long sizeBytes, long lateNanos, World.Action arrival) {
     world.at(world.now() + delay(sizeBytes) + lateNanos, () -> arrive(arrival));
   }
 
   /**
-   * Whether so much is on its way that small messages go ahead of it; little is, in a simulation.
+   * Returns true if enough bytes are in flight for small messages to overtake them. The threshold
+   * is low, because simulations send little data.
    */
   boolean isCrowded() {
     return bytesOnTheWay > CROWD_BYTES;

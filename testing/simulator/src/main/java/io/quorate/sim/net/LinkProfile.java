@@ -3,16 +3,16 @@
 package io.quorate.sim.net;
 
 /**
- * How a directed link behaves when nothing is wrong with it beyond the ordinary.
+ * The baseline behaviour of a one-way link, without injected faults.
  *
- * @param leastNanos delay that every message has
- * @param meanNanos mean of the delay on top of it, exponentially distributed
- * @param spikeRate share of messages that take much longer
- * @param spikeNanos mean of what a spike adds
- * @param lossRate share of frames of which the end, or all, is lost
- * @param duplicateRate share of frames that arrive twice
+ * @param leastNanos minimum latency
+ * @param meanNanos mean additional latency, exponentially distributed
+ * @param spikeRate fraction of messages with a latency spike
+ * @param spikeNanos mean additional latency of a spike
+ * @param lossRate fraction of frames that are truncated or lost
+ * @param duplicateRate fraction of frames that arrive twice
  * @param ordered whether frames keep their order, as on one connection
- * @param bytesPerSecond bandwidth; 0: unlimited
+ * @param bytesPerSecond bandwidth, or 0 for unlimited
  */
 public record LinkProfile(
     long leastNanos,
@@ -24,10 +24,10 @@ public record LinkProfile(
     boolean ordered,
     long bytesPerSecond) {
 
-  /** A data centre on a good day. */
+  /** A healthy link within a data centre. */
   public static final LinkProfile CALM = new LinkProfile(100_000, 100_000, 0, 0, 0, 0, true, 0);
 
-  /** The same delays with nothing lost, repeated, or out of order. */
+  /** Returns a copy without spikes, loss, duplication, reordering or a bandwidth limit. */
   public LinkProfile withoutFaults() {
     return new LinkProfile(leastNanos, meanNanos, 0, 0, 0, 0, true, 0);
   }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** All links between replicas, and between clients and replicas. */
 public final class SimNetwork {
 
-  /** Where frames for a replica arrive, whatever became of it meanwhile. */
+  /** Receives the frames for a replica, whether or not it is still running. */
   public interface Inbound {
-    /** Frames arrive, dense in the order of sending unless the link is unordered. */
+    /** Called for each arriving frame, in sending order unless the link is unordered. */
     void arrive(NodeId from, Frame frame);
   }
 
@@ -32,18 +32,18 @@ public final class SimNetwork {
   }
 
   /**
-   * Messages that travel together.
+   * A batch of messages that are sent together.
    *
    * @param names the protocol's names of the messages
-   * @param shown the messages themselves, for traces only
-   * @param sender the end that they left from; null: of nobody who could be greeted
+   * @param shown the decoded messages, for traces only
+   * @param sender the sending transport, or null to skip the handshake
    */
   public record Frame(
       List<WireMessage> messages,
       List<String> names,
       List<Object> shown,
       @Nullable SimTransport sender) {
-    /** Messages of nobody who could be greeted. */
+    /** Creates a frame that needs no handshake. */
     public Frame(List<WireMessage> messages, List<String> names, List<Object> shown) {
       this(messages, names, shown, null);
     }
@@ -63,9 +63,9 @@ public final class SimNetwork {
   private long lost;
 
   /**
-   * A network without faults.
+   * Creates a network without faults.
    *
-   * @param profiles the ordinary behaviour of the link from one place to another
+   * @param profiles returns the baseline behaviour of the link between two endpoints
    */
   public SimNetwork(World world, BiFunction<String, String, LinkProfile> profiles) {
     this.world = world;
@@ -73,7 +73,7 @@ public final class SimNetwork {
     this.profiles = profiles;
   }
 
-  /** Says where frames for a replica go. */
+  /** Registers the receiver of a replica's frames. */
   public void attach(NodeId node, Inbound inbound) {
     inbounds.put(node, inbound);
   }
@@ -83,7 +83,7 @@ public final class SimNetwork {
     interceptor = other;
   }
 
-  /** The link from one place to another. */
+  /** Returns the link from one endpoint to another, creating it if necessary. */
   public Link link(String from, String to) {
     String name = from + ">" + to;
     Link link = links.get(name);
@@ -94,23 +94,23 @@ public final class SimNetwork {
     return link;
   }
 
-  /** Whether nothing passes in this direction. */
+  /** Returns true if the link in this direction is cut. */
   public boolean isCut(String from, String to) {
     Link link = links.get(from + ">" + to);
     return link != null && link.isCut();
   }
 
-  /** Ends all faults on all links, now and for links not used yet. */
+  /** Ends all faults on the links created so far. */
   public void heal() {
     links.values().forEach(Link::heal);
   }
 
-  /** Names of messages in the order of their first use. */
+  /** Returns the message names in order of first use. */
   public List<String> kindsSeen() {
     return new ArrayList<>(kindsSeen.keySet());
   }
 
-  /** Messages sent between replicas. */
+  /** Returns the number of messages sent between replicas. */
   public long sent() {
     return sent;
   }
@@ -120,12 +120,12 @@ public final class SimNetwork {
     return delivered;
   }
 
-  /** Messages that the network lost. */
+  /** Returns the number of dropped messages. */
   public long lost() {
     return lost;
   }
 
-  /** Whether messages that may overtake others do so now. */
+  /** Returns true if the link is congested, so that eligible messages overtake others. */
   boolean isCrowded(NodeId from, NodeId to) {
     return link(from.value(), to.value()).isCrowded();
   }
@@ -194,10 +194,9 @@ public final class SimNetwork {
   }
 
   /**
-   * Carries a client's call to a replica, or the answer back. Connections do not repeat: it arrives
-   * once or never.
+   * Sends a client request or its response. It arrives at most once.
    *
-   * @return whether it is on its way
+   * @return false if it was dropped
    */
   public boolean carry(String from, String to, long sizeBytes, World.Action arrival) {
     Link link = link(from, to);

@@ -21,13 +21,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running replica's end of the network. Every message is encoded when it leaves and decoded
- * where it arrives, by the codec that ships.
+ * The transport of one running replica. Every message is encoded and decoded by the production
+ * codec.
  */
 public final class SimTransport implements Transport {
-  /** Sees what leaves. */
+  /** Observes outgoing messages. */
   public interface Watcher {
-    /** A message leaves; it may still be lost on the way. */
+    /** Called when a message is sent. It may still be lost. */
     void onLeave(NodeId to, ProtocolMessage message);
   }
 
@@ -42,7 +42,7 @@ public final class SimTransport implements Transport {
   private @Nullable Set<NodeId> known;
   private boolean closed;
 
-  /** The end of one incarnation of a replica. */
+  /** Creates the transport for one incarnation of a replica. */
   public SimTransport(
       World world,
       SimNetwork network,
@@ -59,13 +59,13 @@ public final class SimTransport implements Transport {
   }
 
   /**
-   * Connects to these only, until the replica says otherwise; without this, to whomever it likes.
+   * Restricts connections to these peers until the replica updates them. The default is any peer.
    */
   public void knowsOnly(List<NodeId> members) {
     known = Set.copyOf(members);
   }
 
-  /** A connection is there once one of two replicas knows where the other one is. */
+  /** Returns true if at least one of the two replicas knows the other's address. */
   private boolean isConnected(@Nullable SimTransport sender) {
     return sender == null
         || known == null
@@ -147,14 +147,14 @@ public final class SimTransport implements Transport {
   }
 
   /**
-   * Greets the other end before there is anything to say.
+   * Performs the handshake without waiting for a first message.
    *
-   * @return whether they know each other now
+   * @return true if the replicas are now connected
    */
   public boolean connect(NodeId peer, @Nullable SimTransport other) {
     Listener own = listener;
     if (other != null && !other.met.contains(this)) {
-      met.remove(other); // it has ended the connection
+      met.remove(other); // the peer has disconnected
     }
     if (other == null || own == null || !meets(peer, other, own)) {
       return false;
@@ -164,8 +164,8 @@ public final class SimTransport implements Transport {
   }
 
   /**
-   * Two ends greet each other before the first message passes, as a connection does. One that is
-   * gone by then has told what it knew, and learns nothing.
+   * Performs the handshake before the first message, like a real connection. If the sender has
+   * closed since, only its half of the handshake is delivered.
    */
   private boolean meets(NodeId from, @Nullable SimTransport sender, Listener own) {
     if (sender == null || met.contains(sender)) {
@@ -191,7 +191,7 @@ public final class SimTransport implements Transport {
     return true;
   }
 
-  /** The connection to another replica broke; whether that one lives or not. */
+  /** Reports a broken connection to a peer, which may still be running. */
   public void breakConnection(NodeId peer) {
     Listener own = listener;
     if (!closed && own != null) {

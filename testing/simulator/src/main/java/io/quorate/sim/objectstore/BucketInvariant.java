@@ -10,19 +10,18 @@ import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.world.World;
 
 /**
- * A rule about what is stored, for those who can read it. Sees the bucket and all replicas; one
- * instance for each run. A broken rule is thrown as {@link
- * io.quorate.core.check.InvariantViolation}.
+ * A protocol-specific invariant over the stored objects. One instance per run observes the bucket
+ * and all replicas, and throws {@link io.quorate.core.check.InvariantViolation} on a violation.
  */
 public interface BucketInvariant extends ProtocolInvariant {
 
   /** Called once, before the run. */
   void attach(World world, SimBucket bucket);
 
-  /** A request leaves a replica; it may be executed at any later time, or never. */
+  /** Called when a replica sends a request. It may be executed at any later time, or never. */
   void onSent(SimRequest request);
 
-  /** A request was executed, whether or not it changed anything. */
+  /** Called after a request is executed, whether or not it changed anything. */
   void onExecuted(Execution execution);
 
   @Override
@@ -31,7 +30,7 @@ public interface BucketInvariant extends ProtocolInvariant {
   @Override
   default void onDenied(NodeId node, Entry entry) {}
 
-  /** What is stored, in a few words for a trace. */
+  /** Returns a short description of an object for the trace. */
   String describe(String key, byte[] bytes);
 
   @Override

@@ -6,16 +6,16 @@ import io.quorate.core.protocol.ObjectResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request took effect, or was found to have none.
+ * The outcome of an executed request.
  *
- * @param before what was stored under its key; null: nothing
- * @param after what is stored under its key now; null: nothing
- * @param result what its sender is told, if the answer arrives
+ * @param before the previous content of the key, or null if absent
+ * @param after the new content of the key, or null if absent
+ * @param result the response, which may not reach the sender
  */
 public record Execution(
     SimRequest request, byte @Nullable [] before, byte @Nullable [] after, ObjectResult result) {
 
-  /** Whether it took effect. */
+  /** Returns true if the request stored or deleted an object. */
   public boolean changed() {
     return result instanceof ObjectResult.Stored
         || (result instanceof ObjectResult.Deleted && before != null);

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adversary on the way to the store: catches chosen requests before they are executed, and does
- * with them what it likes, whenever it likes. Their senders wait until they give up.
+ * Intercepts selected requests before they are executed, so that a test controls their timing and
+ * outcome. Their senders wait until they time out.
  *
- * <p>What has been caught and not been dealt with is executed when the world is healed.
+ * <p>Requests that are still held are executed when the cluster is healed.
  */
 public final class Hold {
   private final SimBucket bucket;
@@ -26,33 +26,35 @@ public final class Hold {
     this.left = most;
   }
 
-  /** Requests caught and not yet dealt with, in the order in which they were sent. */
+  /** Returns the held requests in sending order. */
   public List<SimRequest> caught() {
     return new ArrayList<>(caught);
   }
 
-  /** The first request caught and not yet dealt with; null if there is none. */
+  /** Returns the first held request, or null if there is none. */
   public @Nullable SimRequest first() {
     return caught.isEmpty() ? null : caught.getFirst();
   }
 
-  /** Whether something is held. */
+  /** Returns true if any request is held. */
   public boolean holds() {
     return !caught.isEmpty();
   }
 
-  /** Catches nothing more; keeps what it has. */
+  /** Stops intercepting, but keeps the held requests. */
   public void close() {
     left = 0;
   }
 
-  /** Executes all that is held, now, in the order sent; senders that still wait are answered. */
+  /**
+   * Executes all held requests in sending order, and responds to senders that are still waiting.
+   */
   public void release() {
     close();
     take().forEach(bucket::executeAndAnswer);
   }
 
-  /** Executes those held requests, now, in the order sent; goes on to hold and catch others. */
+  /** Executes the matching held requests in sending order, and keeps intercepting. */
   public void release(Predicate<SimRequest> those) {
     for (SimRequest request : caught()) {
       if (those.test(request)) {
@@ -62,13 +64,13 @@ public final class Hold {
     }
   }
 
-  /** Executes all that is held, now; the answers are lost. */
+  /** Executes all held requests and drops the responses. */
   public void releaseSilently() {
     close();
     take().forEach(bucket::execute);
   }
 
-  /** Executes all that is held, now; senders that still wait are told 500. */
+  /** Executes all held requests, but responds with 500. */
   public void releaseWithError() {
     close();
     for (SimRequest request : take()) {
@@ -77,7 +79,7 @@ public final class Hold {
     }
   }
 
-  /** Executes nothing of what is held, ever; senders that still wait are told 500. */
+  /** Discards all held requests and responds with 500. */
   public void fail() {
     close();
     for (SimRequest request : take()) {
@@ -85,7 +87,7 @@ public final class Hold {
     }
   }
 
-  /** Executes nothing of what is held, ever, and answers nobody. */
+  /** Discards all held requests without responding. */
   public void drop() {
     close();
     take();

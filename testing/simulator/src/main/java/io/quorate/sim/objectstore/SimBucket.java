@@ -24,11 +24,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store of objects holds, and who is under way to it. Each request is executed at one
- * instant, wholly; answers are exact. It never loses what it has acknowledged.
+ * A simulated bucket and its in-flight requests. Requests execute atomically, responses are
+ * consistent, and acknowledged writes are never lost.
  *
- * <p>ETags are hashes of the content, as those of the real store mostly are: equal bytes have equal
- * ETags, so that a writer who relies on anything else is found out.
+ * <p>ETags are content hashes, as they usually are in S3. Equal content has equal ETags, which
+ * exposes writers that assume otherwise.
  */
 public final class SimBucket {
   private final World world;
@@ -41,41 +41,41 @@ public final class SimBucket {
   private final List<BucketInvariant> watchers = new ArrayList<>();
   private long requests;
 
-  /** An empty store. */
+  /** Creates an empty bucket. */
   public SimBucket(World world, StoreOptions options) {
     this.world = world;
     this.options = options;
     this.random = world.random("bucket");
   }
 
-  /** Adds somebody who sees everything. */
+  /** Adds an invariant that observes all requests. */
   public void watch(BucketInvariant watcher) {
     watchers.add(watcher);
     watcher.attach(world, this);
   }
 
-  /** The store as one incarnation of a replica reaches it. */
+  /** Opens a client for one incarnation of a replica. */
   public SimObjectStore open(NodeId node, int incarnation, CrashSwitch power) {
     return new SimObjectStore(
         world, this, node, power, incarnation, random.child(node + "/" + incarnation));
   }
 
-  /** What it was made of. */
+  /** Returns the options that the bucket was created with. */
   public StoreOptions options() {
     return options;
   }
 
-  /** What is wrong with it. */
+  /** Returns the active faults. */
   public StoreFaults faults() {
     return faults;
   }
 
-  /** What is stored under a key; null: nothing. Not to be written to. */
+  /** Returns the content of a key, or null if absent. The caller must not modify it. */
   public byte @Nullable [] get(String key) {
     return objects.get(key);
   }
 
-  /** All that is stored, by key. */
+  /** Returns an unmodifiable view of all objects by key. */
   public SortedMap<String, byte[]> objects() {
     return Collections.unmodifiableSortedMap(objects);
   }
@@ -90,7 +90,10 @@ public final class SimBucket {
     return requests;
   }
 
-  /** Puts something there without asking anybody, as an operator could; for stories. */
+  /**
+   * Writes an object directly, as an operator could, or deletes it if {@code bytes} is null. For
+   * scenarios.
+   */
   public void plant(String key, byte @Nullable [] bytes) {
     if (bytes == null) {
       objects.remove(key);
@@ -99,21 +102,21 @@ public final class SimBucket {
     }
   }
 
-  // The adversary.
+  // Fault injection.
 
-  /** Catches the next request of this kind. */
+  /** Holds the next matching request. */
   public Hold holdNext(Predicate<SimRequest> which) {
     return hold(which, 1);
   }
 
-  /** Catches up to so many requests of this kind. */
+  /** Holds up to {@code most} matching requests. */
   public Hold hold(Predicate<SimRequest> which, int most) {
     Hold hold = new Hold(this, which, most);
     holds.add(hold);
     return hold;
   }
 
-  /** Ends all faults; what is held anywhere is executed soon, in any order. */
+  /** Ends all faults. Held requests are executed soon, in random order. */
   public void heal() {
     faults.heal();
     for (Hold hold : holds) {
@@ -126,7 +129,7 @@ public final class SimBucket {
     holds.clear();
   }
 
-  // The way of a request.
+  // Request processing.
 
   SimRequest begin(
       NodeId node, int incarnation, ObjectRequest request, ObjectStore.Listener listener) {
@@ -149,7 +152,7 @@ public final class SimBucket {
     return false;
   }
 
-  /** Executes a request, now; returns what its sender ought to be told. */
+  /** Executes a request and returns its response without sending it. */
   ObjectResult execute(SimRequest sent) {
     boolean late = sent.answered();
     boolean met = sent.mutates() && writersUnderWay.getOrDefault(sent.key(), 0) > (late ? 0 : 1);
@@ -184,12 +187,12 @@ public final class SimBucket {
         : shown;
   }
 
-  /** Executes a request, now, and tells its sender if it still waits. */
+  /** Executes a request, and responds if the sender is still waiting. */
   void executeAndAnswer(SimRequest sent) {
     answer(sent, execute(sent));
   }
 
-  /** Tells the sender, if it still waits. */
+  /** Responds if the sender is still waiting. */
   void answer(SimRequest sent, ObjectResult result) {
     settle(sent);
     if (sent.takeAnswer()) {
@@ -198,7 +201,7 @@ public final class SimBucket {
     }
   }
 
-  /** From now on nobody counts on this request any more, though it may still be executed. */
+  /** Stops counting a request as in flight, although it may still be executed. */
   void settle(SimRequest sent) {
     if (sent.mutates() && !sent.executed() && !sent.answered()) {
       writersUnderWay.computeIfPresent(sent.key(), (k, count) -> count == 1 ? null : count - 1);
@@ -257,7 +260,7 @@ public final class SimBucket {
     return new ObjectResult.Stored(etag(stored));
   }
 
-  /** In the order of a hash of the keys, as stores that spread them over partitions do. */
+  /** Lists keys in hash order, as partitioned stores do. */
   private ObjectResult list(ObjectRequest.List list) {
     String from = list.continuation();
     List<String> keys = new ArrayList<>();
@@ -280,7 +283,7 @@ public final class SimBucket {
     return HexFormat.of().toHexDigits(key.hashCode() * 0x9e3779b9) + key;
   }
 
-  /** The ETag of these bytes: MD5, quoted, as of a plain single-part upload. */
+  /** Returns the ETag of a plain single-part upload: the quoted MD5 of the content. */
   public static String etag(byte[] bytes) {
     return Checksums.etag(bytes);
   }
@@ -301,7 +304,7 @@ public final class SimBucket {
     }
   }
 
-  @SuppressWarnings("CatchAndPrintStackTrace") // nothing is printed; the world is told
+  @SuppressWarnings("CatchAndPrintStackTrace") // fails the run; nothing is printed
   private void guarded(Runnable check) {
     try {
       check.run();
@@ -310,7 +313,7 @@ public final class SimBucket {
     }
   }
 
-  /** A line of the trace, made only when somebody reads it. */
+  /** A lazily formatted trace line. */
   private final class Shown {
     private final SimRequest request;
     private final String link;
@@ -349,7 +352,7 @@ public final class SimBucket {
     return bytes.length + " bytes";
   }
 
-  /** Without leading zeros, and without what is the same for all keys. */
+  /** Strips leading zeros and the common prefix from a key. */
   private static String shortened(String key) {
     String[] parts = key.split("/", -1);
     int from = Math.max(0, parts.length - 3);

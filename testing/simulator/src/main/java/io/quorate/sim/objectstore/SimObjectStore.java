@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The way of one incarnation of a replica to the store. A request is sent, executed and answered at
- * three instants; it is executed never or once, perhaps long after its sender gave up or died. No
- * answer reaches an incarnation that is gone.
+ * The object store client of one incarnation of a replica. Sending, execution and response are
+ * separate events. A request is executed at most once, possibly long after its sender timed out or
+ * crashed. A crashed incarnation receives no responses.
  */
 public final class SimObjectStore implements ObjectStore {
   private static final long MILLI = 1_000_000;
@@ -89,13 +89,13 @@ public final class SimObjectStore implements ObjectStore {
     waiting.clear();
   }
 
-  /** The replica is gone: it hears nothing any more, but what it sent is on its way. */
+  /** Drops all further responses after a crash. Requests already sent remain in flight. */
   public void abandon() {
     closed = true;
     gone = true;
   }
 
-  /** Decides when it is executed and answered, if ever. */
+  /** Schedules the execution and the response of a request, if any. */
   private void plan(SimRequest sent, long timeoutNanos) {
     StoreFaults faults = bucket.faults();
     long up = wayNanos() + faults.delayNanos(sent.key());
@@ -135,7 +135,9 @@ public final class SimObjectStore implements ObjectStore {
     }
   }
 
-  /** Nobody is there, or a line is cut: refused at once or never heard of, and perhaps queued. */
+  /**
+   * Handles an unreachable store. The request fails fast or times out, and may be executed later.
+   */
   private void lost(SimRequest sent, long down) {
     world.coverage().hit("store.unreachable");
     if (random.chance(0.5)) {

@@ -10,7 +10,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import java.util.Arrays;
 
-/** One request on its way: sent by one incarnation of a replica, executed and answered later. */
+/** An in-flight request from one incarnation of a replica. */
 public final class SimRequest {
 
   private final long id;
@@ -33,52 +33,52 @@ public final class SimRequest {
     this.fingerprint = Arrays.hashCode(bytes());
   }
 
-  /** Ordinal among all requests of the run. */
+  /** Returns the request's sequence number within the run. */
   public long id() {
     return id;
   }
 
-  /** Who sent it. */
+  /** Returns the sender. */
   public NodeId node() {
     return node;
   }
 
-  /** Which life of the sender's machine, from 1. */
+  /** Returns the sender's incarnation, counting from 1. */
   public int incarnation() {
     return incarnation;
   }
 
-  /** What is asked. */
+  /** Returns the underlying request. */
   public ObjectRequest request() {
     return request;
   }
 
-  /** Its key. */
+  /** Returns the object key. */
   public String key() {
     return request.key();
   }
 
-  /** The bytes to be stored; empty if none are. */
+  /** Returns the content to store, or an empty array if there is none. */
   public byte[] bytes() {
     return request.bytes();
   }
 
-  /** The word for what is asked, as scripts and counters have it. */
+  /** Returns the name of the operation, as used in scripts and counters. */
   public String word() {
     return ObjectCounters.kind(request);
   }
 
-  /** Whether it may change what is stored. */
+  /** Returns true if the request may modify the bucket. */
   public boolean mutates() {
     return request.mutates();
   }
 
-  /** Whether it was executed. */
+  /** Returns true if the request was executed. */
   public boolean executed() {
     return executed;
   }
 
-  /** Whether its sender no longer waits for an answer. */
+  /** Returns true if the sender is no longer waiting for a response. */
   public boolean answered() {
     return answered;
   }
@@ -92,7 +92,7 @@ public final class SimRequest {
         id);
   }
 
-  /** Whatever becomes of it, its sender is not told. */
+  /** Drops the response, whatever the outcome. */
   void loseAnswer() {
     answerLost = true;
   }
@@ -101,7 +101,7 @@ public final class SimRequest {
     return answerLost;
   }
 
-  /** Whoever answers first is heard; true if this answer is it. */
+  /** Claims the right to respond. Only the first call returns true. */
   boolean takeAnswer() {
     boolean first = !answered;
     answered = true;

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What is wrong with a store, and with the ways to it, at this instant. Faults of one kind add up;
- * each is taken back by whoever brought it, all by {@link #heal}.
+ * The active faults of an object store and its connections. Faults of the same kind accumulate.
+ * Each is undone by the caller that injected it, and {@link #heal} clears them all.
  */
 public final class StoreFaults {
-  /** Keys fall into so many partitions, by hash. */
+  /** Number of hash partitions of the key space. */
   public static final int PARTITIONS = 8;
 
   /**
-   * Some keys take longer.
+   * An extra delay for some keys.
    *
-   * @param keys part of their text, {@code p.3} for the fourth partition, or "-" for all
+   * @param keys a substring of the keys, {@code p.3} for the fourth partition, or "-" for all
    */
   private record Slow(String keys, long delayNanos) {
     boolean concerns(String key) {
@@ -43,12 +43,12 @@ public final class StoreFaults {
 
   StoreFaults() {}
 
-  /** The partition of a key, as scripts name it. */
+  /** Returns the name that scripts use for a key's partition. */
   public static String partition(String key) {
     return "p." + Math.floorMod(key.hashCode() * 0x9e3779b9 >>> 7, PARTITIONS);
   }
 
-  /** Nobody reaches the store, until as many {@link #outageEnds}. */
+  /** Makes the store unreachable until a matching {@link #outageEnds}. */
   public void outageBegins() {
     outages++;
   }
@@ -58,12 +58,12 @@ public final class StoreFaults {
     outages = Math.max(0, outages - 1);
   }
 
-  /** The store has no room for anything, until as many {@link #empty}. */
+  /** Makes the store full until a matching {@link #empty}. */
   public void fill() {
     fillings++;
   }
 
-  /** Ends one filling. */
+  /** Undoes one call of {@code fill}. */
   public void empty() {
     fillings = Math.max(0, fillings - 1);
   }
@@ -72,7 +72,7 @@ public final class StoreFaults {
     return fillings > 0;
   }
 
-  /** A replica does not reach the store, until as many {@link #mend}. */
+  /** Disconnects a replica from the store until a matching {@link #mend}. */
   public void cut(NodeId node) {
     cut.merge(node, 1, Integer::sum);
   }
@@ -82,22 +82,24 @@ public final class StoreFaults {
     cut.computeIfPresent(node, (n, count) -> count == 1 ? null : count - 1);
   }
 
-  /** Some keys take longer: part of their text, {@code p.3} for a partition, "-" for all. */
+  /**
+   * Delays requests for some keys: a substring, a partition such as {@code p.3}, or "-" for all.
+   */
   public void slow(String keys, long delayNanos) {
     slow.add(new Slow(keys, delayNanos));
   }
 
-  /** Ends what {@link #slow} began. */
+  /** Undoes one call of {@link #slow}. */
   public void fast(String keys, long delayNanos) {
     slow.remove(new Slow(keys, delayNanos));
   }
 
-  /** Reads of keys with this in their text find nothing. */
+  /** Makes reads return "not found" for keys that contain the given string. */
   public void deny(String keys) {
     denied.add(keys);
   }
 
-  /** Ends what {@link #deny} began. */
+  /** Undoes one call of {@link #deny}. */
   public void admit(String keys) {
     denied.remove(keys);
   }
@@ -106,33 +108,33 @@ public final class StoreFaults {
     return denied.stream().anyMatch(key::contains);
   }
 
-  /** Changes the share of requests that end with 500, executed or not. */
+  /** Adds to the fraction of requests that return 500, whether or not they are executed. */
   public void err(double rate) {
     errorRate = Math.max(0, errorRate + rate);
   }
 
-  /** Changes the share of requests of which the request or the answer is lost. */
+  /** Adds to the fraction of requests that are lost or lose their response. */
   public void lose(double rate) {
     lostRate = Math.max(0, lostRate + rate);
   }
 
-  /** Changes the share of writes that are executed after their sender gave up waiting. */
+  /** Adds to the fraction of writes that are executed after their sender timed out. */
   public void delayBeyondTimeout(double rate) {
     lateRate = Math.max(0, lateRate + rate);
   }
 
-  /** Changes the share of writes that meet another one for their key and are told 409. */
+  /** Adds to the fraction of concurrent writes to a key that return 409. */
   public void conflict(double rate) {
     conflictRate = Math.max(0, conflictRate + rate);
   }
 
-  /** Requests beyond so many a second are told 503; 0: no limit. */
+  /** Sets the request rate above which the store returns 503, or 0 for no limit. */
   public void throttle(long perSecond) {
     requestsPerSecond = perSecond;
     tokens = 0;
   }
 
-  /** The next object is created, and its sender does not hear of it. */
+  /** Drops the response to the next create request, which is still executed. */
   public void loseNextAnswer() {
     answersToLose++;
   }
@@ -145,7 +147,7 @@ public final class StoreFaults {
     return true;
   }
 
-  /** Ends everything. */
+  /** Ends all faults. */
   void heal() {
     cut.clear();
     slow.clear();
@@ -190,7 +192,7 @@ public final class StoreFaults {
     return conflictRate;
   }
 
-  /** Whether the limit leaves room for one more request now. */
+  /** Returns true if the rate limit admits another request. */
   boolean admits(long nowNanos) {
     if (requestsPerSecond == 0) {
       return true;

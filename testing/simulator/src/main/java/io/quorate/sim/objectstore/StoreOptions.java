@@ -3,16 +3,15 @@
 package io.quorate.sim.objectstore;
 
 /**
- * What a store is like before anything goes wrong.
+ * The baseline behaviour of an object store, without injected faults.
  *
- * @param leastNanos time that every request takes, to the store and back
- * @param meanNanos mean of what it takes on top, for each way
- * @param tailRate share of requests that take much longer
- * @param tailMeanNanos mean of what those take on top
- * @param conflictRate share of writes that are answered with 409 while another one for the same key
- *     is under way
- * @param listPageMax keys in one answer to a list
- * @param hidesAbsence whether absence is answered with 403, as to callers that may not list
+ * @param leastNanos minimum round-trip time
+ * @param meanNanos mean additional latency in each direction
+ * @param tailRate fraction of requests with a latency spike
+ * @param tailMeanNanos mean additional latency of a spike
+ * @param conflictRate fraction of writes that return 409 if another write to the key is in flight
+ * @param listPageMax maximum number of keys in a list response
+ * @param hidesAbsence whether a missing key returns 403, as it does without list permission
  */
 public record StoreOptions(
     long leastNanos,
@@ -23,11 +22,11 @@ public record StoreOptions(
     int listPageMax,
     boolean hidesAbsence) {
 
-  /** A store on a good day: 6 to 20 ms for a request. */
+  /** A healthy store with 6 to 20 ms per request. */
   public static final StoreOptions CALM =
       new StoreOptions(6_000_000, 2_000_000, 0, 0, 0, 1_000, false);
 
-  /** The same for callers that may not list. */
+  /** Returns a copy that simulates a caller without list permission. */
   public StoreOptions hidingAbsence() {
     return new StoreOptions(
         leastNanos, meanNanos, tailRate, tailMeanNanos, conflictRate, listPageMax, true);

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the core of one incarnation of a replica, step by step, and checks what can be checked
- * from one replica's point of view; tells the {@link Oracle} the rest.
+ * Observes each step of the core of one incarnation of a replica. Checks local invariants, and
+ * reports to the {@link Oracle} for global ones.
  */
 public final class CoreObserver {
   private static final int STATUS_EVERY = 32;
@@ -174,7 +174,7 @@ public final class CoreObserver {
         proposingMembers(Configuration.decode(entry.body()));
       }
     }
-    // What this very step commits may be among what it appends behind the truncation.
+    // Use the previous commit slot: this step may commit entries that it appends after truncating.
     long kept = committedBefore;
     LogBase base = write.base();
     boolean replaced = base != null && base.slot() >= kept; // by a snapshot, in one write
@@ -192,7 +192,7 @@ public final class CoreObserver {
       endsToLead();
     }
     leads = change.role() == Role.LEADER;
-    // Terms and names would make a counter of each change.
+    // Mask terms and names, or every change would get its own counter.
     String reason = NAMES.matcher(change.reason()).replaceAll("#");
     world.coverage().hit("role." + change.role() + " " + reason);
     roles.add(change);
@@ -229,7 +229,7 @@ public final class CoreObserver {
     world.coverage().hit(what);
   }
 
-  /** After restore and after every step, when the core's log shows what the effects said. */
+  /** Called after restore and after every step, when the core's log reflects its outputs. */
   void stepped(ReplicaCore core) {
     for (RoleChange change : roles) {
       oracle.onRole(node, change, core.log());
@@ -243,7 +243,7 @@ public final class CoreObserver {
         invariants.forEach(invariant -> invariant.onCommitted(node, entry));
       }
     }
-    if (configured != null) { // what this step committed was decided before
+    if (configured != null) { // this step's commits used the previous configuration
       oracle.onConfigured(node, configured);
       configured = null;
     }

@@ -17,7 +17,7 @@ import io.quorate.core.protocol.Trace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Passes effects on, and tells the observer of those that matter. */
+/** Forwards protocol outputs and reports the relevant ones to the observer. */
 final class ObservedEffects implements Effects {
   private final Effects out;
   private final CoreObserver observer;

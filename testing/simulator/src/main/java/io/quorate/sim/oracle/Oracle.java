@@ -34,12 +34,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the one true log, built from what the replicas say is committed: the first commit of a slot
- * fixes its entry, and everybody else must agree. Sees all replicas and disks at once, which no
- * replica can, and fails the run at the first event after which an invariant does not hold.
+ * Checks global invariants across all replicas and disks, and fails the run at the first violation.
+ * It builds the authoritative log from the replicas' commits: the first commit of a slot fixes its
+ * entry, and all later commits must match.
  */
 public final class Oracle {
-  /** As often as it costs next to nothing. */
+  /** Interval between outbox comparisons, chosen to keep their cost negligible. */
   private static final int OUTBOX_EVERY_SLOTS = 8;
 
   private final World world;
@@ -63,9 +63,9 @@ public final class Oracle {
   private @Nullable Configuration committedMembers;
 
   /**
-   * An oracle that has seen nothing.
+   * Creates an oracle with an empty log.
    *
-   * @param disks of all members; read at every commit
+   * @param disks the disks of all members, which are read at every commit
    */
   public Oracle(World world, Traits traits, SortedMap<NodeId, SimDisk> disks) {
     this.world = world;
@@ -87,68 +87,70 @@ public final class Oracle {
     committedIndex = lastIndex;
   }
 
-  /** Who tells of the protocol in its own words. */
+  /** Sets the invariants that format trace lines in the protocol's terminology. */
   public void tellBy(List<? extends ProtocolInvariant> protocol) {
     words = protocol;
   }
 
-  /** A replica takes these for the members from now on. */
+  /** Records the configuration that a replica now uses. */
   void onConfigured(NodeId node, Configuration inForce) {
     configurations.put(node, inForce);
   }
 
-  /** Whom a replica took for the members last; null if it does not say. */
+  /** Returns the last configuration that a replica reported, or null if there is none. */
   public @Nullable Configuration configurationOf(NodeId node) {
     return configurations.get(node);
   }
 
-  /** The members as the log has them, committed; null while it names none. */
+  /** Returns the latest committed configuration, or null if the log has none. */
   public @Nullable Configuration members() {
     return committedMembers;
   }
 
-  /** Whether the log has members, committed, and this replica is not among them. */
+  /** Returns true if there is a committed configuration and it excludes the replica. */
   public boolean isRemoved(NodeId node) {
     Configuration members = committedMembers;
     return members != null && !members.has(node);
   }
 
-  /** Says who is to be told of every new leader, from then on. */
+  /** Sets the listener for new leaders. */
   public void onTakeover(Consumer<NodeId> told) {
     takeovers = told;
   }
 
-  /** Says who is to be told of what became of effects, by the entries that say so. */
+  /** Sets the listener for entries that record the outcome of an effect. */
   public void onSettlement(BiConsumer<Entry, Settlement> told) {
     settlements = told;
   }
 
-  /** What may be expected of the protocol. */
+  /** Returns the expected properties of the protocol. */
   public Traits traits() {
     return traits;
   }
 
-  /** Last slot that any replica said is committed. */
+  /** Returns the highest slot that any replica has committed. */
   public long lastSlot() {
     return committed.size();
   }
 
-  /** Last command that any replica said is committed. */
+  /** Returns the highest command index that any replica has committed. */
   public long lastIndex() {
     return committedIndex;
   }
 
-  /** The committed entry at a slot; null if there is none yet. */
+  /** Returns the committed entry at a slot, or null if there is none yet. */
   public @Nullable Entry entry(long slot) {
     return slot < 1 || slot > committed.size() ? null : committed.get((int) slot - 1);
   }
 
-  /** Consensus time of the last committed entry; 0 if there is none. */
+  /** Returns the consensus time of the last committed entry, or 0 if there is none. */
   public long lastTimeNanos() {
     return committed.isEmpty() ? 0 : committed.getLast().timeNanos();
   }
 
-  /** The last committed slot of all earlier epochs; 0 if there is none. */
+  /**
+   * Returns the last committed slot whose entry is from an earlier epoch, or 0 if there is none.
+   */
   public long lastSlotBefore(long epoch) {
     int low = 0;
     int high = committed.size();
@@ -163,15 +165,15 @@ public final class Oracle {
     return low;
   }
 
-  /** Who led in each epoch. */
+  /** Returns the leader of each epoch. */
   public SortedMap<Long, NodeId> leaders() {
     return leaders;
   }
 
   /**
-   * A replica says that {@code slot} is committed, and its log or disk tells what it holds there.
+   * Checks a replica's commit of {@code slot}, using the entry in its log or on its disk.
    *
-   * @param epoch in which the replica is; an entry may be committed in a later epoch than its own
+   * @param epoch the replica's current epoch, which may be later than the entry's
    */
   void onCommit(NodeId node, long slot, long epoch, LogView log) {
     SimDisk disk = disk(node);
@@ -288,7 +290,7 @@ public final class Oracle {
     }
   }
 
-  /** A replica tells the callers of an entry of its own that it will never be committed. */
+  /** Checks a replica's claim to its clients that an entry it proposed will never commit. */
   void onDenied(NodeId node, Entry entry) {
     world.coverage().hit("proposal.denied for good");
     denied.add(entry.hash());
@@ -298,7 +300,7 @@ public final class Oracle {
     }
   }
 
-  /** A replica's role changed. */
+  /** Records and checks a role change. */
   void onRole(NodeId node, RoleChange change, LogView log) {
     world.tell(TraceKind.ROLE, node.value(), null, new ToldRole(change, words), change.epoch());
     if (!node.equals(change.leader()) || change.role() != Role.LEADER) {
@@ -323,7 +325,7 @@ public final class Oracle {
     }
   }
 
-  /** The last entry that was committed in an earlier epoch than this one. */
+  /** Returns the last entry that was committed before the given epoch. */
   private @Nullable Entry lastCommittedBefore(long epoch) {
     int slot = committed.size();
     while (slot > 0 && committedIn.get(slot - 1) >= epoch) {
@@ -332,7 +334,7 @@ public final class Oracle {
     return entry(slot);
   }
 
-  /** A write became durable; nothing committed may be thrown away. */
+  /** Checks that a durable write discards no committed entry. */
   public void onDurable(NodeId node, DurableWrite write, List<Entry> discarded) {
     world.tell(TraceKind.PERSIST, node.value(), null, describe(write), write.token());
     LogBase base = write.base();
@@ -363,7 +365,7 @@ public final class Oracle {
     comparesSnapshots = false;
   }
 
-  /** A snapshot is complete, taken here or received: it must be a cut of the one log. */
+  /** Checks that a snapshot, taken or received, matches a prefix of the committed log. */
   void onSnapshot(NodeId node, SnapshotRef snapshot) {
     ChainHash hash = snapshot.hash();
     Entry known = entry(snapshot.slot());
@@ -381,7 +383,9 @@ public final class Oracle {
     }
   }
 
-  /** A state machine applied command {@code index}, or was restored to it. */
+  /**
+   * Checks a state machine's digest after it applied, or was restored to, command {@code index}.
+   */
   public void onState(NodeId node, long index, long digest) {
     if (index > committedIndex) {
       world.fail(
@@ -393,7 +397,7 @@ public final class Oracle {
     }
   }
 
-  /** A replica has applied everything up to a slot: these are its timers and effects. */
+  /** Checks that replicas have the same timers and effects after applying a slot. */
   public void onOutbox(NodeId node, long slot, Outbox outbox) {
     if (slot % OUTBOX_EVERY_SLOTS != 0) {
       return;

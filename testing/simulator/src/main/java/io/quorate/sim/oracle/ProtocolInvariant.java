@@ -10,40 +10,39 @@ import io.quorate.core.protocol.RoleChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule that only those who know the protocol's messages can check, such as one vote in a term.
- * Sees all replicas; one instance for each run. A broken rule is thrown as {@link
- * io.quorate.core.check.InvariantViolation}.
+ * A protocol-specific invariant, such as one vote per term. One instance per run observes all
+ * replicas, and throws {@link io.quorate.core.check.InvariantViolation} on a violation.
  */
 public interface ProtocolInvariant {
 
-  /** A replica is about to react to an event. */
+  /** Called before a replica handles a protocol input. */
   void onEvent(NodeId node, Event event);
 
-  /** A message leaves a replica: what it says is now known outside, whatever happens to it. */
+  /** Called when a replica sends a message. It counts as externally visible even if it is lost. */
   void onLeave(NodeId from, NodeId to, ProtocolMessage message);
 
   /**
-   * The same moment, and what the sender would remember if its power failed now. A promise that is
-   * not among it is broken by the next crash, whether one comes or not.
+   * Called when a replica sends a message, with the state that would survive a power failure. A
+   * promise that is not yet durable is a violation, even if no crash follows.
    *
-   * @param hardState the protocol's own record on the sender's disk; null if there is none
+   * @param hardState the hard state on the sender's disk, or null if there is none
    */
   default void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {}
 
-  /** A change of roles in the words of the protocol, for people who read a trace. */
+  /** Describes a role change for the trace, in the protocol's terminology. */
   default String describe(RoleChange change) {
     return change.toString();
   }
 
-  /** The protocol's own record on a disk in its words; null: it has none. */
+  /** Describes a hard state in the protocol's terminology, or returns null if unsupported. */
   default @Nullable String describe(byte[] hardState) {
     return null;
   }
 
-  /** A replica says that this entry is committed; nobody said so of another one at its slot. */
+  /** Called when a replica commits an entry that conflicts with no earlier commit. */
   default void onCommitted(NodeId node, Entry entry) {}
 
-  /** A replica says of an entry that it proposed that it will never be committed. */
+  /** Called when a replica reports that an entry it proposed will never commit. */
   default void onDenied(NodeId node, Entry entry) {}
 }

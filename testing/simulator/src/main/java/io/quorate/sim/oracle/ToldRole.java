@@ -5,7 +5,7 @@ package io.quorate.sim.oracle;
 import io.quorate.core.protocol.RoleChange;
 import java.util.List;
 
-/** A change of roles as a trace has it, in the words of its protocol. */
+/** A role change in a trace, formatted in the protocol's terminology. */
 public record ToldRole(RoleChange change, List<? extends ProtocolInvariant> protocol) {
   @Override
   public String toString() {

@@ -3,17 +3,16 @@
 package io.quorate.sim.oracle;
 
 /**
- * What the oracle may expect of a protocol beyond what holds for all.
+ * The protocol-specific properties that the oracle may assume.
  *
- * @param quorumOfDisks whether a committed entry is durable on the disks of a majority when the
- *     first replica says that it is committed
- * @param leaderComplete whether a replica that becomes leader holds everything committed before
- * @param sharedStore whether the log is in an object store, so that a replica may lose its disk and
- *     still be right
- * @param shownIsKnown whether later linearizable reads must see all that any read has shown;
- *     otherwise all that was acknowledged, or shown by a linearizable read
- * @param repairs whether replicas mend entries of their logs that are damaged on their disks
- * @param committedOnDisks how many disks make a quorum; 0: a majority
+ * @param quorumOfDisks whether an entry is durable on a quorum of disks when it is first reported
+ *     as committed
+ * @param leaderComplete whether a new leader holds all previously committed entries
+ * @param sharedStore whether the log is in an object store, so that losing a disk is safe
+ * @param shownIsKnown whether linearizable reads must see everything that any earlier read
+ *     returned; otherwise, only acknowledged writes and the results of linearizable reads
+ * @param repairs whether replicas repair corrupt log entries
+ * @param committedOnDisks the number of disks in a quorum, or 0 for a majority
  */
 public record Traits(
     boolean quorumOfDisks,
@@ -23,7 +22,7 @@ public record Traits(
     boolean repairs,
     int committedOnDisks) {
 
-  /** A quorum of disks is a majority, if disks count. */
+  /** Creates traits with majority quorums. */
   public Traits(
       boolean quorumOfDisks,
       boolean leaderComplete,
@@ -36,21 +35,21 @@ public record Traits(
   /** Protocols that replicate to the members' own disks. */
   public static final Traits REPLICATED_DISKS = new Traits(true, true, false, true, false);
 
-  /** The same, where a damaged entry is mended from other replicas. */
+  /** Protocols that replicate to disks and repair corrupt entries from other replicas. */
   public static final Traits REPAIRED_DISKS = new Traits(true, true, false, true, true);
 
-  /** The same with a quorum of so many disks. */
+  /** Returns a copy with the given quorum size. */
   public Traits withQuorum(int disks) {
     return new Traits(quorumOfDisks, leaderComplete, sharedStore, shownIsKnown, repairs, disks);
   }
 
   /**
-   * Protocols whose log is an object store, where a follower may find what its leader does not yet
-   * know to be stored.
+   * Protocols whose log is in an object store. A follower may read an entry before the leader knows
+   * that it is stored.
    */
   public static final Traits SHARED_STORE = new Traits(false, false, true, false, false);
 
-  /** The same, where leaders' reads wait for what was sent to the store before them. */
+  /** Object store protocols in which the leader's reads wait for earlier writes to the store. */
   public static final Traits SHARED_STORE_WITH_BARRIER =
       new Traits(false, false, true, true, false);
 }

@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: What must hold in every run, checked after every step by somebody who sees everything.
+ * SPI: Invariants that are checked after every step, with a global view of the cluster.
  *
- * <p>Starting points: {@link io.quorate.sim.oracle.Oracle} for what concerns all replicas, {@link
- * io.quorate.sim.oracle.CoreObserver} for what concerns one.
+ * <p>Starting points: {@link io.quorate.sim.oracle.Oracle} for global invariants, and {@link
+ * io.quorate.sim.oracle.CoreObserver} for those of one replica.
  */
 @NullMarked
 package io.quorate.sim.oracle;

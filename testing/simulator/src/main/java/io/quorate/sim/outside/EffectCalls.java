@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The handlers of one running replica: each calls the receiver, and waits as long as it may. */
+/** The effect handlers of one running replica. Each calls the receiver with a timeout. */
 public final class EffectCalls implements EffectHost {
 
   private final NodeId self;
@@ -24,9 +24,9 @@ public final class EffectCalls implements EffectHost {
   private final Consumer<Runnable> process;
 
   /**
-   * Handlers that were never called.
+   * Creates the handlers.
    *
-   * @param process lets the replica hear something as soon as it runs; never, if it has died
+   * @param process runs a callback as soon as the replica is running, or never if it has crashed
    */
   public EffectCalls(
       NodeId self,
@@ -58,7 +58,7 @@ public final class EffectCalls implements EffectHost {
     return call;
   }
 
-  /** What is heard first counts, and nothing after the end. */
+  /** One attempt. Only its first outcome is reported, and none after it is stopped. */
   private final class Call implements Running, Receiver.Caller {
     private final Listener listener;
     private boolean over;

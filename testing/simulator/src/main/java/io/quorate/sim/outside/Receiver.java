@@ -21,37 +21,37 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what effects ask for, and keeps a ledger that survives every crash of the group. It honours
- * keys: an effect that it did already it does not do again, and answers as it did before.
+ * A simulated external service that executes effects. Its ledger survives crashes of the group. It
+ * deduplicates by idempotency key, and returns the original response for a duplicate.
  *
- * <p>Calls take their time, whatever became of the caller. Some are lost, some are refused, and
- * some are done without the caller hearing of it.
+ * <p>Calls take time, and continue if the caller crashes. Some are lost, some are rejected, and
+ * some succeed but lose their response.
  */
 public final class Receiver {
-  /** Effects that wait for no other. */
+  /** The type of unordered effects. */
   public static final String FREE = "mail";
 
-  /** Effects that are done in their order, for each key. */
+  /** The type of effects that are ordered per key. */
   public static final String IN_LINE = "pay";
 
   private static final long PROMPT_NANOS = 1_000_000;
 
-  /** Sees every attempt as it begins. */
+  /** Observes the start of every attempt. */
   public interface Watcher {
-    /** A replica begins an attempt, before anything else happens to it. */
+    /** Called when a replica starts an attempt, before it is processed. */
     void onAttempt(NodeId from, String type, byte[] payload, Attempt attempt);
   }
 
-  /** Hears how a call ended, if the answer is not lost. */
+  /** Receives the outcome of a call, unless the response is lost. */
   interface Caller {
-    /** It is done; the answer may be null. */
+    /** Reports success. The response may be null. */
     void done(byte @Nullable [] answer);
 
-    /** It is not, as far as the caller is told. */
+    /** Reports failure. The effect may still have been executed. */
     void failed(String trouble, boolean forGood);
   }
 
-  /** What becomes of a call. */
+  /** The outcome of a call. */
   private enum Fate {
     DONE,
     DONE_UNHEARD,
@@ -83,15 +83,15 @@ public final class Receiver {
   private double trouble;
   private boolean refuses;
 
-  /** One that was never called; how it is, and how it is called, comes from the seed. */
+  /** Creates a receiver whose behaviour and retry options are derived from the seed. */
   public Receiver(World world, Watcher watcher) {
     this(world, watcher, Map.of(FREE, Receiver::answerTo, IN_LINE, Receiver::answerTo));
   }
 
   /**
-   * One that does what effects of somebody else's state machine ask for.
+   * Creates a receiver for the effects of a user's state machine.
    *
-   * @param answers by type, from the payload; null: there is nothing to answer
+   * @param answers for each effect type, maps a payload to its response, or to null for none
    */
   public Receiver(World world, Map<String, Function<byte[], byte @Nullable []>> answers) {
     this(world, (from, type, payload, attempt) -> {}, answers);
@@ -117,34 +117,34 @@ public final class Receiver {
         Duration.ofMillis(random.logBetween(200, 2_000)));
   }
 
-  /** The types of effects that it does, and how they are attempted. */
+  /** Returns the supported effect types and their options. */
   public Map<String, EffectOptions> types() {
     return types;
   }
 
-  /** From now on every call is done at once. */
+  /** Makes all further calls succeed promptly. */
   public void heal() {
     trouble = 0;
     refuses = false;
   }
 
-  /** From now on every call is refused, until it is healed. */
+  /** Rejects all calls until the receiver is healed. */
   public void refuse() {
     refuses = true;
   }
 
-  /** For stories: it is well, and its effects are attempted like this. */
+  /** Heals the receiver and sets the options of all effect types. For scenarios. */
   public void begin(EffectOptions options) {
     heal();
     types.replaceAll((type, drawn) -> options);
   }
 
-  /** Whether it did the effect with this key. */
+  /** Returns true if the effect with this key was executed. */
   public boolean hasDone(String key) {
     return done.contains(key);
   }
 
-  /** Every call that arrived, for reports. */
+  /** Lists all received calls, for reports. */
   @Override
   public String toString() {
     return ledger.toString();
@@ -194,10 +194,10 @@ public final class Receiver {
   }
 
   /**
-   * What it is asked to do.
+   * Encodes the payload of an effect.
    *
-   * @param answered whether it is to give the answer once that is done
-   * @param answer a command, which also tells effects apart
+   * @param answered whether the receiver returns {@code answer} on success
+   * @param answer a command, which also identifies the effect
    */
   public static byte[] payload(boolean answered, byte[] answer) {
     byte[] payload = new byte[1 + answer.length];
@@ -206,7 +206,7 @@ public final class Receiver {
     return payload;
   }
 
-  /** The answer in a payload, whether it is wanted or not. */
+  /** Returns the command in a payload, whether or not a response was requested. */
   public static byte[] content(byte[] payload) {
     return Arrays.copyOfRange(payload, 1, payload.length);
   }

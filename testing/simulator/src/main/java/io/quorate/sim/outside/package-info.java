@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: The world outside of the group, in which effects are done.
+ * SPI: The simulated external service that executes effects.
  *
  * <p>Starting point: {@link io.quorate.sim.outside.Receiver}.
  */

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule of a protocol that can be left out, one at a time. It has an effect only where the copies
- * of the protocols are loaded that ask for it: in {@code ./quorate sim --without} and in the lab.
+ * A protocol rule that can be disabled, one at a time. This affects only the instrumented copies of
+ * the protocols, which {@code ./quorate sim --without} and the lab load.
  */
 public enum Rule {
   /** Raft, §5.4.2: figure 8 of the paper. */
@@ -31,7 +31,7 @@ public enum Rule {
       "Choose the log by view before length",
       "a new primary takes the longest log, whatever view it is of",
       "vsr"),
-  /** Of all protocols whose log is on disks. */
+  /** Applies to all protocols that keep their log on disks. */
   SYNC(
       "sync",
       "Promise only what is durable",
@@ -39,20 +39,20 @@ public enum Rule {
       "raft",
       "vsr",
       "paxos"),
-  /** What fences off an old leader. */
+  /** Fences the previous leader. */
   SEAL(
       "seal",
       "Seal before taking over",
       "a new leader leaves the old leader's part of the log open, and late writes still succeed"
           + " there",
       "s3"),
-  /** A 412 may be the answer to one's own earlier attempt. */
+  /** A 412 may be caused by the leader's own earlier attempt. */
   READ_BACK(
       "read-back",
       "Read back what is unclear",
       "a leader takes each 412 for a defeat, though its own entry may be there",
       "s3"),
-  /** Two requests under way are not two commits. */
+  /** A completed write is not committed while an earlier one is in flight. */
   NO_GAPS(
       "no-gaps",
       "Acknowledge without gaps",
@@ -79,22 +79,22 @@ public enum Rule {
     this.protocols = String.join(" ", protocols);
   }
 
-  /** Its name in commands and files. */
+  /** Returns the name used on the command line and in files. */
   public String word() {
     return word;
   }
 
-  /** Its heading in the pages of its protocols. */
+  /** Returns the rule's heading in the protocol documentation. */
   public String heading() {
     return heading;
   }
 
-  /** What replicas do without it. */
+  /** Describes how replicas behave without the rule. */
   public String instead() {
     return instead;
   }
 
-  /** Why something went wrong without it: one sentence, which also says where to read more. */
+  /** Explains a failure without this rule in one sentence, with a pointer to the documentation. */
   public String whyItBroke() {
     return "Without the rule \""
         + heading
@@ -105,46 +105,48 @@ public enum Rule {
         + ".";
   }
 
-  /** What a check said, without where in the program. */
+  /** Strips the source location and prefix from a failure message. */
   public static String plain(String failure) {
     return failure
         .replaceFirst("^(sim-\\S+ failed: check|store): ", "")
         .replaceFirst(" at \\w+\\.java:\\d+ <.*", "");
   }
 
-  /** The protocols that have it. */
+  /** Returns the protocols that have this rule. */
   public List<String> protocols() {
     return List.of(protocols.split(" "));
   }
 
-  /** Whether it is left out. */
+  /** Returns true if this rule is disabled. */
   public boolean isOff() {
     return off == this;
   }
 
   /**
-   * Leaves this rule out of all that runs from now on, and none other; null: all rules hold. For
-   * all groups of this JVM or page, so call it between runs.
+   * Disables the given rule and enables all others; null enables all. This affects every group in
+   * the JVM or browser page, so call it only between runs.
    */
   public static void leaveOut(@Nullable Rule rule) {
     off = rule;
   }
 
-  /** The rule that is left out; null if none is. */
+  /** Returns the disabled rule, or null if there is none. */
   public static @Nullable Rule leftOut() {
     return off;
   }
 
-  /** What a command says that leaves out the same, with a blank before it; empty if none is. */
+  /**
+   * Returns the command-line option for the disabled rule with a leading space, or an empty string.
+   */
   public static String option() {
     Rule rule = off;
     return rule == null ? "" : " --without " + rule.word;
   }
 
   /**
-   * A rule by its name.
+   * Returns the rule with the given name.
    *
-   * @throws IllegalArgumentException with all names, if there is none
+   * @throws IllegalArgumentException if there is none; the message lists the valid names
    */
   public static Rule named(String word) {
     for (Rule rule : values()) {

@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Rules of the protocols that can be left out, to see what they are for. The classes that ship
- * know nothing of it: the build makes copies of them that ask {@link
- * io.quorate.sim.rule.Rule#isOff}.
+ * SPI: Protocol rules that can be disabled to show why they are needed. Production classes are
+ * unaffected: the build generates copies that call {@link io.quorate.sim.rule.Rule#isOff}.
  */
 @NullMarked
 package io.quorate.sim.rule;

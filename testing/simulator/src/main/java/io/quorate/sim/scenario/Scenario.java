@@ -33,8 +33,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure told in order: what happens, what must be true then. All invariants of the simulator
- * are watched meanwhile; {@link #check} adds those of the end.
+ * A scripted failure test: a sequence of actions and assertions. The simulator's invariants are
+ * checked throughout, and {@link #check} runs the final checks.
  *
  * <pre>{@code
  * Scenario story = Scenario.of(backend).nodes(3).seed(7).start();
@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
  * story.check();
  * }</pre>
  *
- * <p>Every method that lets time pass throws an {@link AssertionError} with the end of the trace
- * when an invariant breaks. With {@code -Dquorate.story.trace=FILE} the whole trace is kept, and
- * {@link #check} and every failure write it to that file.
+ * <p>If an invariant is violated, any method that advances time throws an {@link AssertionError}
+ * with the end of the trace. With {@code -Dquorate.story.trace=FILE}, the whole trace is kept, and
+ * is written to that file by {@link #check} and on failure.
  */
 public final class Scenario {
   private static final @Nullable String TRACE_FILE = System.getProperty("quorate.story.trace");
@@ -80,7 +80,7 @@ public final class Scenario {
     cluster.start();
   }
 
-  /** What a story begins with. */
+  /** Configures a scenario. */
   public static final class Builder {
     private final SimBackend backend;
     private int nodes = 3;
@@ -93,31 +93,31 @@ public final class Scenario {
       this.backend = backend;
     }
 
-    /** Number of replicas, named n1, n2, …; 3 unless said. */
+    /** Sets the number of replicas, which are named n1, n2 and so on. The default is 3. */
     public Builder nodes(int number) {
       nodes = number;
       return this;
     }
 
-    /** Seed of delays and timeouts; 1 unless said. */
+    /** Sets the seed for delays and timeouts. The default is 1. */
     public Builder seed(long value) {
       seed = value;
       return this;
     }
 
-    /** Bounds of the runtime; its defaults unless said. */
+    /** Overrides the default runtime limits. */
     public Builder limits(RuntimeLimits value) {
       limits = value;
       return this;
     }
 
-    /** The object store of protocols that have one; calm unless said. */
+    /** Configures the object store, if the protocol uses one. The default is a healthy store. */
     public Builder store(StoreOptions value) {
       store = value;
       return this;
     }
 
-    /** Has effects done, attempted like this; without it there are no effects and timers. */
+    /** Enables timers and effects with the given options. They are disabled by default. */
     public Builder effects(EffectOptions value) {
       effects = value;
       return this;
@@ -136,22 +136,22 @@ public final class Scenario {
     }
   }
 
-  /** A story of a group with this backend. */
+  /** Returns a builder for a scenario with the given backend. */
   public static Builder of(SimBackend backend) {
     return new Builder(backend);
   }
 
-  /** The world, for what has no method here. */
+  /** Returns the underlying simulation. */
   public World world() {
     return world;
   }
 
-  /** The group, for what has no method here. */
+  /** Returns the underlying cluster. */
   public SimCluster cluster() {
     return cluster;
   }
 
-  /** The object store of protocols that have one. */
+  /** Returns the object store. The backend must use one. */
   public SimBucket bucket() {
     SimBucket bucket = cluster.bucket();
     if (bucket == null) {
@@ -160,7 +160,7 @@ public final class Scenario {
     return bucket;
   }
 
-  /** Who does the effects, in stories that have any. */
+  /** Returns the receiver of effects. Effects must be enabled. */
   public Receiver receiver() {
     return errands().receiver();
   }
@@ -173,12 +173,12 @@ public final class Scenario {
     return errands;
   }
 
-  /** The replica with this number, from 1. */
+  /** Returns the replica with the given number, counting from 1. */
   public SimNode node(int number) {
     return cluster.nodes().get(number - 1);
   }
 
-  /** The leader of the highest epoch. */
+  /** Returns the leader with the highest epoch. Fails if there is no leader. */
   public SimNode leader() {
     SimNode leader = cluster.leader();
     if (leader == null) {
@@ -187,19 +187,19 @@ public final class Scenario {
     return leader;
   }
 
-  /** A replica that does not lead; the so-manyth by name, from 1. */
+  /** Returns the n-th replica other than the leader, in name order and counting from 1. */
   public SimNode follower(int number) {
     SimNode leader = leader();
     List<SimNode> others = cluster.nodes().stream().filter(node -> node != leader).toList();
     return others.get(number - 1);
   }
 
-  /** The client with this number, from 1; made when first asked for. */
+  /** Returns the client with the given number, counting from 1. Creates it on first use. */
   public KvClient client(int number) {
     return client(number, SessionOptions.DEFAULT);
   }
 
-  /** The same, with a session of these options when it is made. */
+  /** Returns the client with the given number. The session options apply only on first use. */
   public KvClient client(int number, SessionOptions session) {
     return clients.computeIfAbsent(
         number,
@@ -208,9 +208,9 @@ public final class Scenario {
                 world, n, cluster.client("c" + n, KvClient.PATIENT), workload.ledger(), session));
   }
 
-  // What happens.
+  // Actions.
 
-  /** Does what a line of a script says, now; without its {@code at TIME}. */
+  /** Executes a script line immediately. Omit its {@code at TIME} prefix. */
   public void happens(String what) {
     injector.apply(Fault.parse("at 0s " + what));
   }
@@ -220,7 +220,7 @@ public final class Scenario {
     node.crash();
   }
 
-  /** Cuts the power of a replica inside its {@code effects}-th effect from now, from 1. */
+  /** Arms a crash at the replica's n-th I/O call from now, counting from 1. */
   public void crashWithin(SimNode node, int effects) {
     node.crashWithin(effects);
   }
@@ -230,12 +230,12 @@ public final class Scenario {
     node.start();
   }
 
-  /** Freezes a process. */
+  /** Pauses a process. */
   public void pause(SimNode node) {
     node.pause(false);
   }
 
-  /** Lets a frozen process go on. */
+  /** Resumes a paused process. */
   public void resume(SimNode node) {
     node.resume();
   }
@@ -245,7 +245,7 @@ public final class Scenario {
     happens("isolate " + node.id());
   }
 
-  /** Cuts the group in two: these, and the others. */
+  /** Partitions the given replicas from the others. */
   public void partition(SimNode... side) {
     StringBuilder names = new StringBuilder();
     for (SimNode node : side) {
@@ -254,30 +254,30 @@ public final class Scenario {
     happens("partition " + names);
   }
 
-  /** Loses what one sends to the other. */
+  /** Drops all messages from one replica to another. */
   public void cutOneWay(SimNode from, SimNode to) {
     happens("cut-one-way " + from.id() + " " + to.id());
   }
 
-  /** Lets a disk write nothing for a while. */
+  /** Blocks writes to a disk for the given time. */
   public void stallDisk(SimNode node, Duration time) {
     node.disk().stallUntil(world.now() + time.toNanos());
   }
 
-  /** Ends all faults; starts who does not run. */
+  /** Ends all faults and starts the replicas that are down. */
   public void heal() {
     cluster.heal();
   }
 
-  // What must be true.
+  // Assertions.
 
-  /** Lets time pass. */
+  /** Runs the simulation for the given time. */
   public void run(Duration time) {
     world.runUntil(world.now() + time.toNanos());
     verify();
   }
 
-  /** Lets time pass until something holds, at most so long. */
+  /** Runs until a condition holds. Fails if that takes longer than {@code bound}. */
   public void until(BooleanSupplier condition, Duration bound, String what) {
     boolean reached = world.runUntil(condition, world.now() + bound.toNanos());
     verify();
@@ -286,7 +286,10 @@ public final class Scenario {
     }
   }
 
-  /** Lets time pass until somebody leads who is none of these, at most so long; who it is. */
+  /**
+   * Runs until a replica other than the given ones is leader, and returns it. Fails after {@code
+   * bound}.
+   */
   public SimNode untilAnotherLeads(Duration bound, SimNode... than) {
     List<SimNode> old = List.of(than);
     until(
@@ -296,7 +299,7 @@ public final class Scenario {
     return leader();
   }
 
-  /** Lets time pass until an operation is done, and demands that it succeeded. */
+  /** Runs until an operation completes, and asserts that it succeeded. */
   public void await(Pending operation) {
     until(operation::isDone, BOUND, operation + " ends");
     if (!operation.succeeded()) {
@@ -304,19 +307,19 @@ public final class Scenario {
     }
   }
 
-  /** Puts so many values, one after the other, each acknowledged. */
+  /** Writes {@code count} values, waiting for each acknowledgement. */
   public void puts(int client, int count, int padding) {
     for (int i = 1; i <= count; i++) {
       await(client(client).putLarge(i % 10, 1_000L * client + i, padding));
     }
   }
 
-  /** Lets time pass until everything is committed that a replica has. */
+  /** Runs until a replica has committed its whole log. */
   public void untilCommitted(SimNode node) {
     until(() -> node.commitSlot() == node.disk().lastSlot(), BOUND, node.id() + " commits its log");
   }
 
-  /** Lets time pass until all members that are left follow one leader and hold the same state. */
+  /** Runs until all remaining members follow one leader and have the same state. */
   public void untilEqual() {
     until(this::isEqual, BOUND, "all replicas follow one leader and hold the same state");
   }
@@ -342,7 +345,7 @@ public final class Scenario {
     return true;
   }
 
-  /** Heals the group, waits until all are equal, and checks every operation of the story. */
+  /** Heals the group, waits for the replicas to converge, and checks all operations. */
   public void check() {
     heal();
     if (workload.errands() != null) {
@@ -366,7 +369,7 @@ public final class Scenario {
     }
   }
 
-  /** How often something was counted, see {@link io.quorate.sim.world.Coverage}. */
+  /** Returns the value of a {@link io.quorate.sim.world.Coverage} counter. */
   public long count(String name) {
     return world.coverage().count(name);
   }

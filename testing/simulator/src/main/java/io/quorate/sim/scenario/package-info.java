@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Stories: one failure, told in order, on a whole group in virtual time.
+ * SPI: Scripted failure scenarios that run a whole group in virtual time.
  *
  * <p>Starting point: {@link io.quorate.sim.scenario.Scenario}.
  */

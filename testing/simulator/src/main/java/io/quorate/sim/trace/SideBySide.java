@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What several runs under the same faults come to: a column each, time running down. First what was
- * spent, then faults, starts and ends of replicas, roles, and what the protocols had to tell.
+ * Compares runs under the same faults, with one column per run. Shows cost statistics, then a
+ * timeline of faults, replica starts and stops, role changes and protocol notes.
  */
 public final class SideBySide {
   private static final int LABEL = 34;
@@ -21,7 +21,7 @@ public final class SideBySide {
 
   private record Row(int run, TraceLine line) {}
 
-  /** Nothing to compare yet. */
+  /** Creates an empty comparison. */
   public SideBySide() {}
 
   /** Adds a run with its whole trace. */
@@ -30,7 +30,7 @@ public final class SideBySide {
     runs.add(lines);
   }
 
-  /** The text. */
+  /** Renders the comparison as text. */
   public String draw() {
     StringBuilder text = new StringBuilder();
     figures(text);
@@ -83,7 +83,7 @@ public final class SideBySide {
     trim(text).append('\n');
   }
 
-  /** While clients work: what comes later are checks, which wait now and then. */
+  /** Returns the longest gap between commits. Ignores the final checks, which include idle time. */
   private static long longestGapNanos(List<TraceLine> lines) {
     long longest = 0;
     long last = -1;
@@ -112,7 +112,7 @@ public final class SideBySide {
     return word + " " + line.what();
   }
 
-  /** Lines that fit into a column, broken between words; a longer word is broken, too. */
+  /** Wraps text to the column width at spaces, splitting words that are too long. */
   private static List<String> wrapped(String told) {
     List<String> lines = new ArrayList<>();
     String rest = told;

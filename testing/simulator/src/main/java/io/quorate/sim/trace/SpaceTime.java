@@ -6,16 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/**
- * Draws a trace with a column for each place and time running down, for people who look for the
- * moment at which it went wrong.
- */
+/** Renders a trace as a space-time diagram, with one column per replica and time running down. */
 public final class SpaceTime {
   private static final int COLUMN = 10;
 
   private SpaceTime() {}
 
-  /** Draws all lines; turns that changed nothing visible are not in a trace anyway. */
+  /** Renders all lines. Traces already omit turns that had no visible effect. */
   public static String draw(List<TraceLine> lines) {
     TreeSet<String> names = new TreeSet<>();
     for (TraceLine line : lines) {

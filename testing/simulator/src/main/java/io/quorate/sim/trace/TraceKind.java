@@ -2,7 +2,7 @@
 
 package io.quorate.sim.trace;
 
-/** What kind of thing happened; the words stand in listings. */
+/** The kind of a trace line. */
 public enum TraceKind {
   /** A message left a replica. */
   SEND("send"),
@@ -20,13 +20,13 @@ public enum TraceKind {
   SNAPSHOT("snap"),
   /** A replica started, crashed, paused, resumed or halted. */
   LIFE("life"),
-  /** The schedule did something to the world. */
+  /** A fault was injected. */
   FAULT("FAULT"),
-  /** A client called. */
+  /** A client sent a request. */
   CALL("call"),
-  /** A client was answered. */
+  /** A client received a response. */
   REPLY("reply"),
-  /** A core had something to tell. */
+  /** A protocol core emitted a note. */
   NOTE("note"),
   /** An invariant does not hold. */
   VIOLATION("VIOLATION"),
@@ -34,7 +34,7 @@ public enum TraceKind {
   STORE("store"),
   /** An effect was attempted, or reached its receiver. */
   EFFECT("effect"),
-  /** A message arrived and changed nothing; the core says why. */
+  /** A protocol core ignored a message and reported why. */
   IGNORED("ignore");
 
   private final String word;
@@ -43,7 +43,7 @@ public enum TraceKind {
     this.word = word;
   }
 
-  /** The word in listings. */
+  /** Returns the label shown in traces. */
   public String word() {
     return word;
   }

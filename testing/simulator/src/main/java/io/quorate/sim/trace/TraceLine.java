@@ -6,17 +6,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that happened in a simulated world.
+ * One event in the trace of a simulation.
  *
- * @param number ordinal in the run, from 1
+ * @param number sequence number in the run, from 1
  * @param nanos virtual time
- * @param at where: a node, a client, or "world"
- * @param peer the other end of a message; null if there is none
- * @param what formatted when shown, so it must be immutable
+ * @param at the location: a node, a client, or "world"
+ * @param peer the other endpoint of a message, or null if there is none
+ * @param what the description; it is formatted lazily, so it must be immutable
  */
 public record TraceLine(
     long number, long nanos, TraceKind kind, String at, @Nullable String peer, Object what) {
-  /** What is told when the faults of a run end, and with them the work of its clients. */
+  /** The text that marks the end of the faults and of the client workload. */
   public static final String END_OF_FAULTS = "all faults end";
 
   @Override
@@ -33,7 +33,7 @@ public record TraceLine(
     return line.append("  ").append(kind.word()).append("  ").append(what).toString();
   }
 
-  /** Virtual time for people: seconds with six digits. */
+  /** Formats virtual time as seconds with six decimal places. */
   public static String time(long nanos) {
     long micros = nanos / 1_000;
     return String.format(Locale.ROOT, "%5d.%06d", micros / 1_000_000, micros % 1_000_000);

@@ -9,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened in a run: a hash over everything, and the lines for people. Two runs with equal
- * hashes did the same things at the same times in the same order.
+ * The trace of a run, as readable lines and as a hash. Two runs with equal hashes had the same
+ * events at the same times and in the same order.
  *
- * <p>Always keeps the newest lines, for failure reports; keeps all of them only when asked to.
+ * <p>The most recent lines are always kept for failure reports. Keeping all lines is optional.
  */
 public final class TraceLog {
   private static final int RECENT_MAX = 512;
@@ -24,7 +24,7 @@ public final class TraceLog {
   private long count;
 
   /**
-   * An empty log.
+   * Creates an empty trace.
    *
    * @param capture whether to keep all lines
    */
@@ -44,8 +44,8 @@ public final class TraceLog {
   }
 
   /**
-   * Adds a line. The hash takes time, kind, places and {@code digest}; not {@code what}, which is
-   * for people.
+   * Adds a line. The hash covers the time, kind, endpoints and {@code digest}, but not {@code
+   * what}.
    */
   public void add(
       long nanos, TraceKind kind, String at, @Nullable String peer, Object what, long digest) {
@@ -67,22 +67,22 @@ public final class TraceLog {
     }
   }
 
-  /** Hash over everything so far. */
+  /** Returns the hash of the trace so far. */
   public long hash() {
     return hash;
   }
 
-  /** Number of lines so far. */
+  /** Returns the number of lines added so far. */
   public long count() {
     return count;
   }
 
-  /** All lines if they were captured, else the newest ones. */
+  /** Returns all lines if capturing is enabled, and otherwise the most recent ones. */
   public List<TraceLine> lines() {
     return all != null ? new ArrayList<>(all) : new ArrayList<>(recent);
   }
 
-  /** So many of the newest lines, as far as they are kept, the oldest first. */
+  /** Returns up to {@code most} of the most recent lines, oldest first. */
   public List<TraceLine> newest(long most) {
     List<TraceLine> lines = new ArrayList<>();
     for (var back = recent.descendingIterator(); back.hasNext() && lines.size() < most; ) {

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: What happened in a run: as a hash that proves two runs equal, and as a listing to read.
+ * SPI: Traces of runs, as readable listings and as hashes for checking determinism.
  *
  * <p>Starting points: {@link io.quorate.sim.trace.TraceLog}, {@link
  * io.quorate.sim.trace.SpaceTime}.

@@ -16,13 +16,13 @@ import io.quorate.sim.world.World;
 import java.time.Duration;
 
 /**
- * Opens a session and says nothing more. The group forgets it once its time is over: if it does
- * not, consensus time does not go on.
+ * A client that opens a session and then goes silent. If the session never expires, consensus time
+ * is not advancing.
  */
 public final class DeadClient implements ReplySink {
   private static final long AGAIN_NANOS = 20_000_000;
 
-  /** A leader that dies takes the answer with it. */
+  /** Timeout before a retry, because the response is lost if the leader crashes. */
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final World world;
@@ -31,7 +31,7 @@ public final class DeadClient implements ReplySink {
   private boolean opened;
   private int most;
 
-  /** Opens the session as soon as somebody leads. */
+  /** Opens the session as soon as there is a leader. */
   public DeadClient(World world, SimCluster cluster, Duration expiry) {
     this.world = world;
     this.cluster = cluster;
@@ -41,7 +41,7 @@ public final class DeadClient implements ReplySink {
     open();
   }
 
-  /** Whether the group holds fewer sessions than it did at some time with this one. */
+  /** Returns true if the session count has dropped below its peak since this session opened. */
   public boolean isForgotten() {
     SimNode leader = cluster.leader();
     ReplicaReport report = !opened || leader == null ? null : leader.report();
@@ -73,7 +73,7 @@ public final class DeadClient implements ReplySink {
 
   @Override
   public void refused(long tag, Refusal why) {
-    // It is asked for again by and by.
+    // A retry is already scheduled.
   }
 
   @Override

@@ -9,16 +9,16 @@ import io.quorate.sim.world.SimRandom;
 import java.util.List;
 
 /**
- * What a command has done beside its change of a value: it takes the first step, and the command
- * that comes of that takes the next.
+ * A chain of timers and effects attached to a command. The command performs the first step, and
+ * each resulting command performs the next.
  *
- * @param cause who applies the command that has it
- * @param name of timers, and of lines of effects
- * @param steps numbers of {@link Step}, the first in the lowest four bits
- * @param millis until a timer is due
+ * @param cause the source of the command
+ * @param name identifies the timer, or the ordering key of the effect
+ * @param steps the {@link Step} ordinals, four bits each, starting at the lowest bits
+ * @param millis the timer delay
  */
 record Errand(Cause cause, int name, int steps, int millis) {
-  /** Of most commands. */
+  /** No timers or effects, as for most commands. */
   static final Errand NONE = new Errand(Cause.CLIENT, 0, 0, 0);
 
   private static final int NAMES = 6;
@@ -26,13 +26,13 @@ record Errand(Cause cause, int name, int steps, int millis) {
   private static final int STEP_BITS = 4;
   private static final int MILLIS_MAX = 30_000;
 
-  /** Values that only errands change; clients do not know them. */
+  /** The first of the keys that only errands modify. Clients do not use them. */
   private static final int FIRST_KEY = 2_000;
 
   private static final int DEPTH_SHIFT = 48;
   private static final int TWIN_SHIFT = 52;
 
-  /** Why a command is applied. */
+  /** The source of a command. */
   enum Cause {
     CLIENT,
     TIMER,
@@ -48,21 +48,21 @@ record Errand(Cause cause, int name, int steps, int millis) {
     EMIT_TWO
   }
 
-  /** What is asked of the context of a command. */
+  /** A call to the command's apply context. */
   sealed interface Request {
-    /** A timer. */
+    /** Schedules a timer. */
     record Schedule(String name, long dueNanos, KvCommand command) implements Request {}
 
-    /** No timer any more. */
+    /** Cancels a timer. */
     record Cancel(String name) implements Request {}
 
     /**
-     * An effect; the command tells it from all others, and is the answer to it, if there is one.
+     * Emits an effect. The command identifies the effect and is also its response, if it has one.
      */
     record Emit(Effect effect, KvCommand command) implements Request {}
   }
 
-  /** One to begin with. */
+  /** Returns a random errand for a client command. */
   static Errand draw(SimRandom random) {
     int steps = 0;
     for (int i = 1 + random.below(STEPS_MAX); i > 0; i--) {
@@ -72,17 +72,17 @@ record Errand(Cause cause, int name, int steps, int millis) {
     return new Errand(Cause.CLIENT, random.below(NAMES), steps, millis);
   }
 
-  /** A timer, and nothing more once it has fired. */
+  /** Returns an errand that schedules a single timer. */
   static Errand timer(int name, int millis) {
     return new Errand(Cause.CLIENT, name, Step.SCHEDULE.ordinal(), millis);
   }
 
-  /** An effect behind the others of its line. */
+  /** Returns an errand that emits a single effect with the given ordering key. */
   static Errand effect(int line) {
     return new Errand(Cause.CLIENT, line, Step.EMIT_IN_LINE.ordinal(), 0);
   }
 
-  /** What a command asks for, in this order. */
+  /** Returns the requests that a command makes, in order. */
   static List<Request> requests(KvCommand command, long timeNanos) {
     Errand errand = command.errand();
     String name = "e" + errand.name;
@@ -108,7 +108,7 @@ record Errand(Cause cause, int name, int steps, int millis) {
     return new Request.Emit(new Effect(type, key, payload), answer);
   }
 
-  /** The command that comes of one; its id is that of no other. */
+  /** Returns the follow-up command, which has a unique ID. */
   private static KvCommand next(KvCommand command, Cause cause, int ordinal) {
     Errand errand = command.errand();
     long depth = command.id() >>> DEPTH_SHIFT & STEPS_MAX - 1;

@@ -21,14 +21,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must become of timers and effects, by the one log: knows which there are without asking any
- * replica, and fails the run when one fires, is attempted or is settled as it must not be.
+ * A reference model of timers and effects, derived only from the committed log. Fails the run if a
+ * timer fires, or an effect is attempted or settled, when it must not.
  */
 public final class Errands implements Receiver.Watcher {
-  /** More effects than that need not wait at a time: none is left at the end, within a bound. */
+  /** Limits pending effects, so that they drain in bounded time at the end of the run. */
   private static final int WAITING_MAX = 8;
 
-  /** An effect that was emitted, for ever. */
+  /** An emitted effect, retained for the whole run. */
   private static final class Told {
     final Origin origin;
     final Effect effect;
@@ -36,7 +36,7 @@ public final class Errands implements Receiver.Watcher {
     int failures;
     boolean waits = true;
 
-    /** Epoch of the entry that says so, once it waits no more. */
+    /** The epoch of the entry that settled the effect, once it is settled. */
     long settledIn;
 
     Told(Origin origin, Effect effect) {
@@ -61,7 +61,7 @@ public final class Errands implements Receiver.Watcher {
   private int waiting;
   private long lastIndex;
 
-  /** Of a group that was asked for nothing yet; from now on it has a receiver for its effects. */
+  /** Creates the model and installs a receiver in a cluster that has processed no commands yet. */
   Errands(World world, SimCluster cluster) {
     this.world = world;
     this.cluster = cluster;
@@ -70,17 +70,17 @@ public final class Errands implements Receiver.Watcher {
     cluster.oracle().onSettlement(this::onSettled);
   }
 
-  /** Who does the effects. */
+  /** Returns the receiver of effects. */
   public Receiver receiver() {
     return receiver;
   }
 
-  /** Whether there may be more. */
+  /** Returns true if more effects may be emitted. */
   boolean hasRoom() {
     return waiting < WAITING_MAX;
   }
 
-  /** See {@link SimKv.Watcher#onErrand}; only the first replica that applies it is news. */
+  /** Handles {@link SimKv.Watcher#onErrand}. Only the first report of each index counts. */
   void onApplied(long index, long timeNanos, KvCommand command, boolean cancelled) {
     if (index <= lastIndex) {
       return;
@@ -179,7 +179,7 @@ public final class Errands implements Receiver.Watcher {
     }
   }
 
-  /** The log says what became of an effect. */
+  /** Checks the outcome that the log records for an effect. */
   private void onSettled(Entry entry, Settlement settlement) {
     Told told = byOrigin.get(settlement.origin());
     if (told == null) {
@@ -226,7 +226,9 @@ public final class Errands implements Receiver.Watcher {
     }
   }
 
-  /** An effect that is neither done nor a dead letter; null if there is none. */
+  /**
+   * Describes an effect that is neither done nor a dead letter, or returns null if there is none.
+   */
   public @Nullable String waiting() {
     if (waiting == 0) {
       return null;
@@ -238,7 +240,10 @@ public final class Errands implements Receiver.Watcher {
         .orElse(null);
   }
 
-  /** A timer that had to fire by a consensus time; null if there is none. */
+  /**
+   * Describes a timer that is overdue at the given consensus time, or returns null if there is
+   * none.
+   */
   public @Nullable String overdue(long timeNanos) {
     for (Request.Schedule timer : timers.values()) {
       if (timer.dueNanos() <= timeNanos) {

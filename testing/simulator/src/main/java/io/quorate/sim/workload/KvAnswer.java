@@ -6,11 +6,12 @@ import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 
 /**
- * What a command or a query gave.
+ * The result of a command or query.
  *
- * @param ok whether a compare-and-set found what it expected; true otherwise
- * @param value of the key: before a put, after an addition, as found by the others; 0 if absent
- * @param index last command that the answering state included
+ * @param ok false only if a compare-and-set did not find the expected value
+ * @param value the key's value before a put, after an add, or as read by other operations; 0 if
+ *     absent
+ * @param index the last command reflected in the result
  */
 record KvAnswer(boolean ok, long value, long index) {
   byte[] encode() {

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that does what a story tells it to. Its operations go into the ledger like those of any
- * other client, so every answer is checked.
+ * A client driven by a scenario. Its operations are recorded in the ledger, so every response is
+ * checked.
  */
 public final class KvClient {
-  /** Outwaits the faults of a story. */
+  /** Options with a timeout that outlasts the faults of a scenario. */
   public static final ClientOptions PATIENT =
       new ClientOptions(
           Duration.ofSeconds(60),
@@ -38,7 +38,7 @@ public final class KvClient {
   private final CompletableFuture<Session> session;
   private long serial;
 
-  /** A client over the library that ships; opens a session at once. */
+  /** Creates a client on the production library and starts opening its session. */
   public KvClient(
       World world, int number, ReplicatedLog log, Ledger ledger, SessionOptions options) {
     this.world = world;
@@ -48,7 +48,7 @@ public final class KvClient {
     this.session = log.openSession(options);
   }
 
-  /** An operation under way, or what became of it. */
+  /** A handle to an operation and its outcome. */
   public static final class Pending {
     private final Operation operation;
 
@@ -56,17 +56,17 @@ public final class KvClient {
       this.operation = operation;
     }
 
-    /** Whether the client was told anything. */
+    /** Returns true if the operation has completed, successfully or not. */
     public boolean isDone() {
       return operation.verdict != Verdict.OPEN;
     }
 
-    /** Whether it took effect and the result is known. */
+    /** Returns true if the operation took effect and its result is known. */
     public boolean succeeded() {
       return operation.verdict == Verdict.DONE;
     }
 
-    /** Whether nobody can tell whether it took effect. */
+    /** Returns true if it is unknown whether the operation took effect. */
     public boolean isIndeterminate() {
       return operation.verdict == Verdict.UNKNOWN;
     }
@@ -76,7 +76,7 @@ public final class KvClient {
       return operation.verdict == Verdict.REFUSED;
     }
 
-    /** What was read, or what was there before a put; 0 if absent or unknown. */
+    /** Returns the value read, or the previous value for a put; 0 if absent or unknown. */
     public long value() {
       KvAnswer answer = operation.answer;
       return answer == null ? 0 : answer.value();
@@ -93,22 +93,22 @@ public final class KvClient {
     return write(new KvCommand(Op.PUT, nextId(), true, key, value, 0, 0));
   }
 
-  /** Adds to a value; not to be done twice. */
+  /** Adds to a value. This operation is not idempotent. */
   public Pending add(int key, long amount) {
     return write(new KvCommand(Op.ADD, nextId(), true, key, amount, 0, 0));
   }
 
-  /** Puts a value with so many bytes of ballast, to fill the log. */
+  /** Puts a value with {@code padding} extra bytes, to fill the log. */
   public Pending putLarge(int key, long value, int padding) {
     return write(new KvCommand(Op.PUT, nextId(), true, key, value, 0, padding));
   }
 
-  /** Sets a timer, in place of one of the same name. */
+  /** Schedules a timer, replacing any timer with the same name. */
   public Pending schedule(int timer, Duration after) {
     return write(beside(Errand.timer(timer, Math.toIntExact(after.toMillis()))));
   }
 
-  /** Has an effect done, behind the others of its line. */
+  /** Emits an effect with the given ordering key. */
   public Pending emit(int line) {
     return write(beside(Errand.effect(line)));
   }
@@ -122,7 +122,7 @@ public final class KvClient {
     return get(key, ReadConsistency.LINEARIZABLE);
   }
 
-  /** Reads a key so freshly. */
+  /** Reads a key with the given consistency. */
   public Pending get(int key, ReadConsistency consistency) {
     Operation operation = open(nextId(), null, consistency, key, 0);
     log.read(SimKv.queryOf(key), consistency)

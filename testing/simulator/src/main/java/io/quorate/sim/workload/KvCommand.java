@@ -7,29 +7,31 @@ import io.quorate.core.log.Bytes;
 /**
  * A command for {@link SimKv}.
  *
- * @param id of the operation, unique in the run, the same in every retry; names its client, too
- * @param once whether it must take effect at most once: it has a session or an epoch
+ * @param id the operation ID, which is unique in the run, stable across retries, and identifies the
+ *     client
+ * @param once whether the command must take effect at most once, because it has a session or an
+ *     epoch
  * @param a value to put, value expected by a compare-and-set, or amount to add
  * @param b value to set by a compare-and-set; for a put, the only epoch in which it may be applied,
  *     or 0 for any
- * @param padding bytes of ballast, for sizes
- * @param errand what it has done beside
+ * @param padding number of extra bytes, to vary the size
+ * @param errand the command's timers and effects
  */
 record KvCommand(
     Op op, long id, boolean once, int key, long a, long b, int padding, Errand errand) {
   static final int HEAD_BYTES = 40;
 
-  /** One that changes a value, and has nothing else done. */
+  /** Creates a command without timers or effects. */
   KvCommand(Op op, long id, boolean once, int key, long a, long b, int padding) {
     this(op, id, once, key, a, b, padding, Errand.NONE);
   }
 
-  /** The same with something to have done beside. */
+  /** Returns a copy with the given timers and effects. */
   KvCommand with(Errand more) {
     return new KvCommand(op, id, once, key, a, b, padding, more);
   }
 
-  /** What it does. */
+  /** The type of operation. */
   enum Op {
     PUT,
     GET,

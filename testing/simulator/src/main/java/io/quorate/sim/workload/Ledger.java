@@ -30,21 +30,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients asked and were told, against what the replicated state really did.
+ * Checks the clients' requests and responses against the replicated state.
  *
- * <p>Every answer names the index of the state that it comes from. So each can be checked when it
- * arrives: it must be what the one log gives at that index, and the index must not contradict real
- * time. That is linearizability in linear time, given the log. At the end the checkers of {@code
- * sim.check}, which know nothing of this class, look at the same history once more.
+ * <p>Every response carries the index of the state that produced it, so it can be checked on
+ * arrival. It must match the committed log at that index, and the index must respect real-time
+ * order. Given the log, this checks linearizability in linear time. At the end, the checkers in
+ * {@code sim.check} verify the same history independently.
  */
 public final class Ledger implements SimKv.Watcher {
   private static final Linearizability.Limits SEARCH =
-      new Linearizability.Limits(300_000, Duration.ofHours(1)); // steps end it, never the clock
+      new Linearizability.Limits(300_000, Duration.ofHours(1)); // bounded by steps, not time
 
-  /** By how much a replica's clock may run slow while it measures the longest bound. */
+  /** How far a replica's clock may fall behind over the longest staleness bound. */
   private static final long CLOCK_SLACK_NANOS = 5_000_001;
 
-  /** The same under the {@code drift} family, whose clocks run slow by up to 0.5 %. */
+  /** The slack under the {@code drift} family, whose clocks run slow by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
   private record Applied(long id, KvAnswer answer) {}
@@ -69,14 +69,14 @@ public final class Ledger implements SimKv.Watcher {
 
   private final History history = new History();
 
-  /** A ledger without entries. */
+  /** Creates an empty ledger. */
   public Ledger(World world, Oracle oracle) {
     this.world = world;
     this.oracle = oracle;
     known.add(new Known(0, 0));
   }
 
-  /** All operations in the order of their calls. */
+  /** Returns all operations in invocation order. */
   List<Operation> operations() {
     return operations;
   }
@@ -85,24 +85,24 @@ public final class Ledger implements SimKv.Watcher {
     return events;
   }
 
-  /** Number of operations called so far. */
+  /** Returns the number of operations invoked so far. */
   public long called() {
     return operations.size();
   }
 
-  /** Number of operations that ended with a result. */
+  /** Returns the number of operations that completed with a result. */
   public long completed() {
     return operations.stream()
         .filter(operation -> operation.verdict == Operation.Verdict.DONE)
         .count();
   }
 
-  /** Highest index that later linearizable reads must see. */
+  /** Returns the highest index that later linearizable reads must see. */
   long knownIndex() {
     return knownIndex;
   }
 
-  /** What {@link #knownIndex} was at a time. */
+  /** Returns the value that {@link #knownIndex} had at the given time. */
   private long knownIndexAt(long nanos) {
     int low = 0;
     int high = known.size() - 1;
@@ -117,7 +117,7 @@ public final class Ledger implements SimKv.Watcher {
     return known.get(low).nanos() <= nanos ? known.get(low).index() : 0;
   }
 
-  /** A client calls. */
+  /** Records the invocation of an operation. */
   void call(Operation operation) {
     operations.add(operation);
     Call call = operation.modelCall();
@@ -138,7 +138,7 @@ public final class Ledger implements SimKv.Watcher {
     }
   }
 
-  /** A client was told that its command took effect. */
+  /** Records and checks a successful response. */
   void done(Operation operation, long index, KvAnswer answer) {
     operation.verdict = Operation.Verdict.DONE;
     operation.endedNanos = world.now();
@@ -167,7 +167,7 @@ public final class Ledger implements SimKv.Watcher {
         || operation.consistency instanceof ReadConsistency.Lease;
   }
 
-  /** A client was told otherwise. */
+  /** Records and checks an error response. */
   void refused(Operation operation, Outcome outcome, String why) {
     operation.refused(outcome, world.now());
     if (operation.historyId >= 0 && operation.verdict == Operation.Verdict.REFUSED) {
@@ -279,17 +279,17 @@ public final class Ledger implements SimKv.Watcher {
     }
   }
 
-  /** User commands applied so far, each counted once. */
+  /** Returns the number of distinct user commands applied so far. */
   public long applied() {
     return applied;
   }
 
-  /** What clients saw, for checkers that know nothing of this ledger. */
+  /** Returns the client history for the independent checkers. */
   public History history() {
     return history;
   }
 
-  /** What can only be said at the end. */
+  /** Runs the checks that need the complete history. */
   public void checkAll() {
     checkEffects();
     if (world.failure() != null) {
@@ -311,7 +311,7 @@ public final class Ledger implements SimKv.Watcher {
     conclude(SessionMonotonic.check(history, shownIsKnown ? Tokens.AS_PASSED : Tokens.UNBINDING));
   }
 
-  /** A property that is not shown to hold fails the run, whether it is broken or undecided. */
+  /** Fails the run if the verdict is a violation or is undecided. */
   void conclude(Verdict verdict) {
     switch (verdict) {
       case Verdict.Passed passed -> {}
@@ -324,7 +324,7 @@ public final class Ledger implements SimKv.Watcher {
     }
   }
 
-  /** Whether the run failed only because a check found no verdict within its limits. */
+  /** Returns true if the run failed only because a check reached its limits without a verdict. */
   public boolean undecided() {
     return undecided;
   }

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Clients that know one replica each, as those do that live beside it. Whenever somebody begins to
- * lead, his neighbour writes, and once that is acknowledged those of the others read: whoever still
- * takes himself for the leader must not answer with what was before.
+ * Clients that each use only one replica, as co-located clients do. After each election, the new
+ * leader's client writes. Once the write is acknowledged, the other clients read. A deposed leader
+ * must not return the stale value.
  */
 final class Neighbours {
   private static final ClientOptions PATIENT =
@@ -30,7 +30,7 @@ final class Neighbours {
           Duration.ofMillis(50),
           4);
 
-  /** Their numbers begin behind those of all other clients. */
+  /** The first client number, above those of all other clients. */
   private static final int FIRST = 100;
 
   private static final int READS = 3;
@@ -48,9 +48,9 @@ final class Neighbours {
   private boolean stopped;
 
   /**
-   * Neighbours of all replicas of a cluster.
+   * Creates the co-located clients of a cluster.
    *
-   * @param keys registers that they share with the other clients
+   * @param keys the number of registers that they share with the other clients
    */
   Neighbours(World world, SimCluster cluster, Ledger ledger, int keys) {
     this.world = world;
@@ -65,12 +65,12 @@ final class Neighbours {
     cluster.onHoldUp(this::onHoldUp);
   }
 
-  /** Calls nothing new any more. */
+  /** Stops issuing new calls. */
   void stop() {
     stopped = true;
   }
 
-  /** Calls that were not answered yet. */
+  /** Returns the number of pending calls. */
   int inFlight() {
     open.removeIf(Pending::isDone);
     return open.size();
@@ -90,7 +90,9 @@ final class Neighbours {
         });
   }
 
-  /** Answers to this replica are held up from now on: it gets something to ask the others about. */
+  /**
+   * Sends a read to a replica whose incoming responses are delayed, so that it contacts its peers.
+   */
   private void onHoldUp(NodeId node) {
     if (!stopped) {
       open.add(of(node).get(random.below(keys)));

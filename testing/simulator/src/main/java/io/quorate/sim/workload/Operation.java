@@ -8,22 +8,22 @@ import io.quorate.sim.check.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a client, from its call to its end; filled in as it goes.
+ * A mutable record of one client operation, from invocation to completion.
  *
- * <p>A write has a command, a read has a consistency.
+ * <p>A write has a command, and a read has a consistency level.
  */
 final class Operation {
-  /** How it ended. */
+  /** The outcome of an operation. */
   enum Verdict {
-    /** Not yet. */
+    /** Still pending. */
     OPEN,
-    /** With a result. */
+    /** Completed with a result. */
     DONE,
-    /** It took effect, but the result is an error or gone. */
+    /** Applied, but the result is an error or is no longer available. */
     DONE_WITHOUT_RESULT,
-    /** It surely took no effect. */
+    /** Definitely not applied. */
     REFUSED,
-    /** Nobody can tell. */
+    /** May or may not have been applied. */
     UNKNOWN
   }
 
@@ -37,10 +37,12 @@ final class Operation {
   final long ordinal;
   final long calledNanos;
 
-  /** Highest index known to any client when it was called: what it must come after. */
+  /**
+   * The highest index known to any client at invocation. The operation must be ordered after it.
+   */
   final long knownIndex;
 
-  /** Id in the history; negative if it takes no part in it. */
+  /** The ID in the history, or negative if the operation is not recorded there. */
   int historyId = -1;
 
   /** Whether it repeats the ticket of another operation, and so has the same id and effect. */
@@ -91,7 +93,7 @@ final class Operation {
         };
   }
 
-  /** The call in the words of the key-value model; null if the model does not know it. */
+  /** Returns the call for the key-value model, or null if the model does not cover it. */
   @Nullable Call modelCall() {
     String name = "k" + key;
     KvCommand written = command;
@@ -113,7 +115,7 @@ final class Operation {
     };
   }
 
-  /** The answer in the words of the key-value model. */
+  /** Returns the response in the format of the key-value model. */
   @Nullable String modelAnswer(KvAnswer given) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
@@ -125,7 +127,7 @@ final class Operation {
     };
   }
 
-  /** What it asks for, whatever becomes of it; made only when somebody reads it. */
+  /** Returns a lazily formatted description of the request, without its outcome. */
   Object asked() {
     return new Object() {
       @Override

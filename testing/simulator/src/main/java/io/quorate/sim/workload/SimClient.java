@@ -20,14 +20,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user of the client library: thinks, calls, notes what it was told. Lives on the event queue;
- * futures complete on it, too.
+ * A simulated user of the client library. It issues random calls with think time between them, and
+ * records the responses. Calls and callbacks run on the event queue.
  */
 final class SimClient {
-  /** Share of commands that have something done beside their change of a value. */
+  /** Fraction of commands that use timers or effects. */
   private static final double ERRANDS_RATE = 0.15;
 
-  /** Shares of commands that get a ticket, or are submitted under an epoch, if there are any. */
+  /** Fractions of commands that use a ticket or an epoch, if these are enabled. */
   private static final double TICKET_RATE = 0.15;
 
   private static final double EPOCH_RATE = 0.1;
@@ -46,7 +46,7 @@ final class SimClient {
   private @Nullable Session session;
   private boolean opening;
 
-  /** No later than the last sign of life in the session that the group has noted. */
+  /** A lower bound on the time of the last session activity that the group has recorded. */
   private long aliveNanos;
 
   private boolean ordered;
@@ -85,23 +85,23 @@ final class SimClient {
     think();
   }
 
-  /** Calls nothing new any more. */
+  /** Stops issuing new calls. */
   void stop() {
     stopped = true;
   }
 
-  /** Calls one more command, again and again until it is acknowledged. */
+  /** Checks liveness by submitting commands until one is acknowledged. */
   void prove() {
     proving = true;
     act();
   }
 
-  /** Whether {@link #prove} has succeeded. */
+  /** Returns true if {@link #prove} has succeeded. */
   boolean hasProved() {
     return proved;
   }
 
-  /** Calls that were not answered yet. */
+  /** Returns the number of pending calls. */
   int inFlight() {
     return inFlight;
   }
@@ -164,7 +164,7 @@ final class SimClient {
     session = null;
     if (ended != null && random.chance(0.7)) {
       ended.close();
-    } // else it is forgotten, and must expire
+    } // otherwise the session is abandoned and must expire
   }
 
   private long nextId() {
@@ -254,8 +254,8 @@ final class SimClient {
   }
 
   /**
-   * Sessions end by silence, however clocks are set. After a stop, leaders make up for it faster
-   * than time passes, but never by half.
+   * Checks that a session expires only after inactivity, regardless of clock steps. Consensus time
+   * runs fast to catch up after an outage, but never enough to halve the expiry time.
    */
   private void checkSilence(ConsensusException why) {
     long silentNanos = world.now() - aliveNanos;

@@ -19,20 +19,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers by number, and the memory of every operation applied: whether one was applied twice
- * shows in the replicated state itself, across snapshots and restarts.
+ * A state machine of numbered registers. It also records every applied operation, so duplicates are
+ * detected across snapshots and restarts.
  *
  * <p>From version 2 on, each upgrade changes a salt that is part of results, digest and snapshots.
  * A migration that is missed, repeated or run at another index therefore changes all three.
  */
 public final class SimKv implements StateMachine {
 
-  /** Sees every change of the state, on every replica. */
+  /** Observes every state change on every replica. */
   interface Watcher {
     /**
-     * A command was applied.
+     * Reports an applied command.
      *
-     * @param repeated whether an operation that must take effect once did so before
+     * @param repeated whether this is an at-most-once operation that had already been applied
      */
     void onApplied(
         NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
@@ -46,13 +46,13 @@ public final class SimKv implements StateMachine {
     /** Reports the versions of the code, the state and the context of a command. */
     default void onVersions(NodeId node, long index, int code, int state, int given) {}
 
-    /** The state was replaced by that of a snapshot. */
+    /** Reports that the state was restored from a snapshot. */
     void onRestored(NodeId node, long index, long digest);
 
     /**
-     * A command asked for timers and effects, if it has an errand, or comes of one.
+     * Reports a command that uses timers or effects, or that results from one.
      *
-     * @param cancelled whether it cancelled a timer
+     * @param cancelled whether the command cancelled a timer
      */
     default void onErrand(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
@@ -75,7 +75,7 @@ public final class SimKv implements StateMachine {
     this.watcher = watcher;
   }
 
-  /** The empty state, for a copy of a replica's that nobody watches. */
+  /** Creates an empty instance without a watcher, for use as a shadow copy. */
   static SimKv unwatched(NodeId node, int codeVersion) {
     return new SimKv(
         node,
@@ -199,12 +199,12 @@ public final class SimKv implements StateMachine {
     return new ByteWriter().putInt(key).toBytes();
   }
 
-  /** Last command that changed the state. */
+  /** Returns the index of the last command that changed the state. */
   long lastIndex() {
     return lastIndex;
   }
 
-  /** Hash over everything that made the state. */
+  /** Returns a hash of the history that produced the state. */
   long stateDigest() {
     return digest;
   }

@@ -10,62 +10,68 @@ import io.quorate.sim.fault.ScriptCalls;
 import io.quorate.sim.world.World;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the replicas of a run replicate, what its clients do, and whether their answers are right.
- */
+/** The workload of a run: its state machine, its clients and the checks of their responses. */
 public interface Work extends ScriptCalls {
 
-  /** Makes the work of one run. */
+  /** Creates the workload for a run. */
   interface Maker {
-    /** Work to be connected to a cluster in this world. */
+    /** Creates a workload that is not yet connected to a cluster. */
     Work make(World world, WorkloadOptions options);
   }
 
-  /** Makes the state machine of an incarnation; for the cluster. */
+  /** Creates the state machine for one incarnation of a replica. */
   StateMachine stateMachine(NodeId node);
 
-  /** Connects to the cluster whose state machines were made here. */
+  /** Connects to the cluster that uses this workload's state machines. */
   void connect(SimCluster to);
 
-  /** Begins to call. */
+  /** Starts issuing calls. */
   void start();
 
-  /** Ends new calls. */
+  /** Stops issuing new calls. */
   void stop();
 
-  /** Lets every client submit one more command until it is acknowledged. */
+  /** Checks liveness by having every client submit a command until it is acknowledged. */
   void prove();
 
-  /** Whether every client's command was acknowledged after {@link #prove}. */
+  /** Returns true if every client's command was acknowledged after {@link #prove}. */
   boolean hasProved();
 
-  /** Calls that were not answered yet. */
+  /** Returns the number of pending calls. */
   int inFlight();
 
-  /** What the healed group has still to do beside answering calls; null if that is all done. */
+  /**
+   * Describes the healed group's outstanding work other than calls, or returns null if there is
+   * none.
+   */
   @Nullable String waiting();
 
-  /** A timer that should have fired by this consensus time; null if none. */
+  /**
+   * Describes a timer that is overdue at the given consensus time, or returns null if there is
+   * none.
+   */
   @Nullable String overdue(long timeNanos);
 
-  /** Last command that changed the state of a live replica; -1 if it does not live. */
+  /**
+   * Returns the index of the last command that changed a replica's state, or -1 if it is not live.
+   */
   long stateIndex(SimNode node);
 
-  /** Hash over the state of a live replica. */
+  /** Returns a hash of a live replica's state. */
   long stateDigest(SimNode node);
 
-  /** Checks the whole history, and makes the world fail if it is wrong. */
+  /** Checks the whole history, and fails the run on a violation. */
   void checkAll();
 
-  /** Whether a check found no verdict within its limits. */
+  /** Returns true if a check reached its limits without a verdict. */
   boolean undecided();
 
-  /** Operations that clients called. */
+  /** Returns the number of operations invoked. */
   long called();
 
-  /** Those of them that ended with a result. */
+  /** Returns the number of operations that completed with a result. */
   long completed();
 
-  /** Commands that were applied, each counted once. */
+  /** Returns the number of distinct commands applied. */
   long applied();
 }

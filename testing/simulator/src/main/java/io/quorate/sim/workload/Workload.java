@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of a run, the operator, and what they learnt. */
+/** The key-value workload: the clients, the operator and the ledger of their operations. */
 public final class Workload implements Work {
-  /** The script's own client has a key that the others leave alone. */
+  /** The key reserved for the script's client. */
   private static final int SCRIPT_KEY = 99;
 
   private final World world;
@@ -37,15 +37,15 @@ public final class Workload implements Work {
   private final boolean audit;
   private boolean stopped;
 
-  /** A workload to be connected to a cluster. */
+  /** Creates a workload that is not yet connected to a cluster. */
   public Workload(World world, WorkloadOptions options) {
     this(world, options, false);
   }
 
   /**
-   * A workload to be connected to a cluster.
+   * Creates a workload that is not yet connected to a cluster.
    *
-   * @param audit whether state machines apply every command twice
+   * @param audit whether to apply every command twice to check determinism
    */
   public Workload(World world, WorkloadOptions options, boolean audit) {
     this.world = world;
@@ -145,7 +145,9 @@ public final class Workload implements Work {
     scriptClient().get(SCRIPT_KEY);
   }
 
-  /** Made at its first call, so that a story is the same up to there with and without it. */
+  /**
+   * Creates the script's client lazily, so that it does not affect the run before its first call.
+   */
   private KvClient scriptClient() {
     KvClient client = scriptClient;
     if (client == null) {
@@ -156,7 +158,7 @@ public final class Workload implements Work {
     return client;
   }
 
-  /** What clients asked and were told. */
+  /** Returns the ledger of requests and responses. */
   public Ledger ledger() {
     Ledger own = ledger;
     if (own == null) {
@@ -165,7 +167,7 @@ public final class Workload implements Work {
     return own;
   }
 
-  /** Timers and effects; null in worlds without any. */
+  /** Returns the model of timers and effects, or null if they are disabled. */
   public @Nullable Errands errands() {
     return errands;
   }
@@ -250,7 +252,7 @@ public final class Workload implements Work {
         });
   }
 
-  /** State machines are made before the ledger is. */
+  /** Looks up the ledger lazily, because state machines are created before it. */
   private final class LateLedger implements SimKv.Watcher {
     @Override
     public void onApplied(

@@ -6,22 +6,22 @@ import io.quorate.core.client.ClientOptions;
 import java.time.Duration;
 
 /**
- * What clients do.
+ * The options of a client workload.
  *
  * @param clients number of clients
  * @param thinkMeanNanos mean time between two calls of a client
- * @param inFlightMax unanswered calls of a client
- * @param keys registers that they share
- * @param readRate share of calls that are reads
- * @param leaseReads whether reads may ask for a lease
- * @param orderedRate share of sessions that are ordered
- * @param plainRate share of writes outside of sessions
- * @param paddingMax ballast of commands
- * @param sessionExpiry silence after which a session expires
- * @param sessionEndRate share of calls before which the session is given up
- * @param adminMeanNanos mean time between two requests of the operator; 0: there is none
- * @param client how clients wait and retry
- * @param neighbours whether each replica has a client beside it that asks no other, and does so
+ * @param inFlightMax maximum number of pending calls per client
+ * @param keys number of shared registers
+ * @param readRate fraction of calls that are reads
+ * @param leaseReads whether lease reads are used
+ * @param orderedRate fraction of sessions that are ordered
+ * @param plainRate fraction of writes without a session
+ * @param paddingMax maximum padding of a command, in bytes
+ * @param sessionExpiry idle time after which a session expires
+ * @param sessionEndRate probability that a client ends its session before a call
+ * @param adminMeanNanos mean time between admin requests, or 0 for none
+ * @param client timeouts and retry options of the clients
+ * @param neighbours whether each replica has a co-located client that calls only that replica,
  *     whenever the leader changes
  * @param errands whether some commands set and cancel timers, and emit effects
  * @param advanced whether clients also use tickets, watches and {@code submitAs}, and limits and
@@ -81,7 +81,7 @@ public record WorkloadOptions(
         false);
   }
 
-  /** Without neighbours and errands. */
+  /** Creates options without co-located clients, timers or effects. */
   public WorkloadOptions(
       int clients,
       long thinkMeanNanos,
@@ -114,7 +114,7 @@ public record WorkloadOptions(
         false);
   }
 
-  /** Three clients, one call after the other. */
+  /** Three clients, each with one call at a time. */
   public static final WorkloadOptions CALM =
       new WorkloadOptions(
           3,
@@ -136,22 +136,22 @@ public record WorkloadOptions(
               Duration.ofMillis(200),
               64));
 
-  /** The same with another number of clients. */
+  /** Returns a copy with the given number of clients. */
   public WorkloadOptions withClients(int number) {
     return with(number, client, neighbours, errands, advanced);
   }
 
-  /** The same with clients that wait and retry otherwise. */
+  /** Returns a copy with the given timeouts and retry options. */
   public WorkloadOptions withClient(ClientOptions other) {
     return with(clients, other, neighbours, errands, advanced);
   }
 
-  /** The same with or without neighbours. */
+  /** Returns a copy with co-located clients enabled or disabled. */
   public WorkloadOptions withNeighbours(boolean some) {
     return with(clients, client, some, errands, advanced);
   }
 
-  /** The same with or without errands. */
+  /** Returns a copy with timers and effects enabled or disabled. */
   public WorkloadOptions withErrands(boolean some) {
     return with(clients, client, neighbours, some, advanced);
   }

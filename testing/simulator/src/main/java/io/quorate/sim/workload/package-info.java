@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Clients, the service that they use, and what they were told.
+ * SPI: Simulated clients, their state machine and the checks of their responses.
  *
- * <p>Starting points: {@link io.quorate.sim.workload.Workload}, {@link
+ * <p>Starting points: {@link io.quorate.sim.workload.Workload}, and {@link
  * io.quorate.sim.workload.Ledger} for the checks.
  */
 @NullMarked

@@ -5,26 +5,26 @@ package io.quorate.sim.world;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How often rare things happened: a simulator that never meets them proves nothing about them. */
+/** Counters for rare events, which show whether the simulation actually exercises them. */
 public final class Coverage {
   private final TreeMap<String, Long> counts = new TreeMap<>();
 
-  /** Counts one. */
+  /** Increments a counter. */
   public void hit(String name) {
     hit(name, 1);
   }
 
-  /** Counts several. */
+  /** Adds to a counter. */
   public void hit(String name, long times) {
     counts.merge(name, times, Long::sum);
   }
 
-  /** How often it happened. */
+  /** Returns the value of a counter. */
   public long count(String name) {
     return counts.getOrDefault(name, 0L);
   }
 
-  /** All counts by name. */
+  /** Returns a copy of all counters by name. */
   public SortedMap<String, Long> counts() {
     return new TreeMap<>(counts);
   }

@@ -2,17 +2,14 @@
 
 package io.quorate.sim.world;
 
-/**
- * Cuts the power of one running replica inside a call that it makes to the outside: after some of
- * the effects of a turn, before the others.
- */
+/** Crashes a replica at one of its I/O calls, so that only some outputs of a turn take effect. */
 public final class CrashSwitch {
   private static final int OFF = -1;
 
   private int callsLeft = OFF;
   private boolean dead;
 
-  /** Cuts the power at the {@code calls}-th call from now, from 1. */
+  /** Arms a crash at the n-th call from now, counting from 1. */
   public void arm(int calls) {
     if (!dead) {
       callsLeft = calls;
@@ -29,13 +26,15 @@ public final class CrashSwitch {
     return callsLeft == 1;
   }
 
-  /** From now on every call is cut: the replica is gone. */
+  /** Marks the replica as crashed, so that every further call throws. */
   public void kill() {
     dead = true;
     callsLeft = OFF;
   }
 
-  /** Passed by every effect before it happens. */
+  /**
+   * Called before every I/O operation. Throws if the replica crashes here or has already crashed.
+   */
   public void call(String what) {
     if (dead) {
       throw new SimulatedCrash("after the crash: " + what);

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A stream of numbers from one seed, the same on every JVM for ever (SplitMix64).
+ * A seeded random stream (SplitMix64) that is identical on every JVM.
  *
- * <p>Streams are split by name, not by order: a part of the world that is switched off takes its
- * own stream with it and leaves those of the others as they were.
+ * <p>Child streams are derived by name, not by creation order, so disabling one component does not
+ * change the streams of the others.
  */
 public final class SimRandom implements RandomGenerator {
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
@@ -17,13 +17,13 @@ public final class SimRandom implements RandomGenerator {
   private final long seed;
   private long state;
 
-  /** The stream of this seed. */
+  /** Creates the stream for a seed. */
   public SimRandom(long seed) {
     this.seed = seed;
     this.state = mix(seed + GOLDEN);
   }
 
-  /** The stream with this name below this one; independent of what was drawn so far. */
+  /** Returns the named child stream, which does not depend on this stream's position. */
   public SimRandom child(String name) {
     long hash = 0xcbf29ce484222325L ^ mix(seed);
     for (int i = 0; i < name.length(); i++) {
@@ -38,17 +38,17 @@ public final class SimRandom implements RandomGenerator {
     return mix(state);
   }
 
-  /** A number from 0 to {@code bound - 1}. */
+  /** Returns a number from 0 to {@code bound - 1}. */
   public int below(int bound) {
     return (int) Math.floorMod(nextLong() >>> 1, (long) bound);
   }
 
-  /** A number between the bounds, both included. */
+  /** Returns a number between the inclusive bounds. */
   public long between(long least, long most) {
     return least + Math.floorMod(nextLong() >>> 1, most - least + 1);
   }
 
-  /** A number between the bounds, both included, each order of magnitude as likely as another. */
+  /** Returns a log-uniformly distributed number between the inclusive bounds. */
   public long logBetween(long least, long most) {
     double low = StrictMath.log((double) Math.max(1, least));
     double high = StrictMath.log((double) Math.max(1, most));
@@ -72,23 +72,23 @@ public final class SimRandom implements RandomGenerator {
     return between(0, 1) == 1;
   }
 
-  /** True with this probability. */
+  /** Returns true with the given probability. */
   public boolean chance(double probability) {
     return unit() < probability;
   }
 
-  /** A number in [0, 1). */
+  /** Returns a number in [0, 1). */
   public double unit() {
     return (nextLong() >>> 11) * 0x1.0p-53;
   }
 
-  /** An exponentially distributed number with this mean, cut off at forty times the mean. */
+  /** Returns an exponentially distributed number, capped at 40 times the mean. */
   public long exponential(long mean) {
     double value = -StrictMath.log(1 - unit()) * mean;
     return (long) Math.min(value, 40.0 * mean);
   }
 
-  /** One of the choices. */
+  /** Returns a random element. */
   public <T> T pick(List<T> choices) {
     return choices.get(below(choices.size()));
   }

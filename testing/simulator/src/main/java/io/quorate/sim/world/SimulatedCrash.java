@@ -3,13 +3,13 @@
 package io.quorate.sim.world;
 
 /**
- * The machine lost power on this very line. An error, so that nothing in the code under test
- * handles it; what was done before stays done, what comes after does not happen.
+ * Thrown to simulate a power failure at the current instruction. It is an {@code Error} so that the
+ * code under test does not catch it. Earlier actions remain, and later ones never happen.
  */
 public final class SimulatedCrash extends Error {
   private static final long serialVersionUID = 1L;
 
-  /** Says where. */
+  /** Creates an error that names the interrupted call. */
   public SimulatedCrash(String where) {
     super(where, null, false, false);
   }

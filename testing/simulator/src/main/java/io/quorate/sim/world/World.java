@@ -11,25 +11,25 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time: one queue of events ordered by (time, sequence), run by the caller's thread. Time
- * jumps from event to event, so idle hours cost nothing.
+ * A discrete-event simulation. Events run on the caller's thread, ordered by time and sequence
+ * number. Virtual time jumps from event to event, so idle time costs nothing.
  *
- * <p>Not safe for several threads. The first failure ends the run.
+ * <p>This class is not thread-safe. The first failure ends the run.
  */
 public final class World {
-  /** What an event does. */
+  /** The action of an event. */
   public interface Action {
     /** Runs at the event's time. */
     void run();
   }
 
-  /** Hears what is told. */
+  /** Observes trace lines. */
   public interface Listener {
-    /** Something happened at a place, in the middle of an event: nothing may be changed yet. */
+    /** Called for each trace line, in the middle of an event. Must not modify the simulation. */
     void told(TraceKind kind, String at, Object what);
   }
 
-  /** An event that may be called off. */
+  /** A scheduled event that can be cancelled. */
   public static final class Timer implements Comparable<Timer> {
     private final long nanos;
     private final long sequence;
@@ -41,12 +41,12 @@ public final class World {
       this.action = action;
     }
 
-    /** Time at which it is due. */
+    /** Returns the time at which the event is due. */
     public long nanos() {
       return nanos;
     }
 
-    /** Calls it off; of no effect once it ran. */
+    /** Cancels the event. Has no effect if it has already run. */
     public void cancel() {
       action = null;
     }
@@ -71,10 +71,10 @@ public final class World {
   private @Nullable Listener listener;
 
   /**
-   * A world at time 0 in which nothing is planned.
+   * Creates a simulation at time 0 with no events.
    *
-   * @param seed of every random stream
-   * @param eventsMax the run fails beyond this number of events
+   * @param seed the seed of all random streams
+   * @param eventsMax the number of events beyond which the run fails
    */
   public World(long seed, long eventsMax, TraceLog trace) {
     this.random = new SimRandom(seed);
@@ -82,39 +82,39 @@ public final class World {
     this.trace = trace;
   }
 
-  /** Virtual time in nanoseconds since the start. */
+  /** Returns the virtual time in nanoseconds since the start. */
   public long now() {
     return now;
   }
 
-  /** The random stream with this name. */
+  /** Returns a new random stream derived from the seed and the name. */
   public SimRandom random(String name) {
     return random.child(name);
   }
 
-  /** What happened so far. */
+  /** Returns the trace. */
   public TraceLog trace() {
     return trace;
   }
 
-  /** Counts of what happened, by name. */
+  /** Returns the coverage counters. */
   public Coverage coverage() {
     return coverage;
   }
 
-  /** Number of events run so far. */
+  /** Returns the number of events run so far. */
   public long events() {
     return events;
   }
 
-  /** Plans an event at a time, which may be now but not earlier. */
+  /** Schedules an event. A time in the past is treated as the current time. */
   public Timer at(long nanos, Action action) {
     Timer timer = new Timer(Math.max(nanos, now), sequence++, action);
     queue.add(timer);
     return timer;
   }
 
-  /** Plans an event after a delay. */
+  /** Schedules an event after a delay. */
   public Timer after(long delayNanos, Action action) {
     return at(now + delayNanos, action);
   }
@@ -141,12 +141,12 @@ public final class World {
     subscribers.remove(subscriber);
   }
 
-  /** Lets somebody hear of everything that is told from now on, instead of whoever did so far. */
+  /** Sets the primary trace listener, replacing the previous one. */
   public void listen(Listener other) {
     listener = other;
   }
 
-  /** Ends the run as failed; the first failure stands. */
+  /** Fails the run. Only the first failure is kept. */
   public void fail(String what) {
     if (failure == null) {
       failure = what;
@@ -154,12 +154,12 @@ public final class World {
     }
   }
 
-  /** What made the run fail; null while nothing did. */
+  /** Returns the reason for the failure, or null if the run has not failed. */
   public @Nullable String failure() {
     return failure;
   }
 
-  /** Runs the next event; false if none is planned or the run has failed. */
+  /** Runs the next event. Returns false if there is none or the run has failed. */
   public boolean step() {
     while (failure == null) {
       Timer timer = queue.poll();
@@ -190,9 +190,9 @@ public final class World {
   }
 
   /**
-   * Runs until a condition holds, which is asked before the first and after every event.
+   * Runs until a condition holds. It is evaluated before the first event and after each event.
    *
-   * @return false if the time came first, nothing was left to run, or the run failed
+   * @return false if the deadline passed, no events were left, or the run failed
    */
   public boolean runUntil(BooleanSupplier condition, long nanos) {
     while (failure == null) {

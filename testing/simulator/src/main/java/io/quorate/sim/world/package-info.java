@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Virtual time, events, randomness by name, and what ends a run.
+ * SPI: The simulation core: virtual time, events, named random streams and failures.
  *
  * <p>Starting point: {@link io.quorate.sim.world.World}.
  */
