@@ -34,7 +34,7 @@ public final class TempDirectories {
     return "-D" + PROPERTY + "=" + PREFIX;
   }
 
-  /** Deletes all directories that are left of this run. */
+  /** Deletes all remaining directories of this run. */
   public static void deleteAll() {
     try (DirectoryStream<Path> left = Files.newDirectoryStream(parent(), PREFIX + "*")) {
       left.forEach(TempDirectories::delete);

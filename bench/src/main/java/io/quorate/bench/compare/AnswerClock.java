@@ -8,13 +8,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/**
- * Counts answers by the interval in which they came. Any thread; instants are of System.nanoTime.
- */
+/** Counts responses per time interval. Thread-safe. Times come from {@code System.nanoTime}. */
 final class AnswerClock {
   static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A run goes on after its time until its contender has recovered from the fault. */
+  /** Extra capacity, because a run continues until the contender has recovered from the fault. */
   private static final long EXTRA_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final AtomicLongArray answers;
@@ -22,7 +20,9 @@ final class AnswerClock {
   private volatile long fault;
   private volatile boolean faulty;
 
-  /** Holds the measured time and what a run may take beyond it; later answers are not counted. */
+  /**
+   * Creates counters for the measurement period plus the extra time. Later responses are ignored.
+   */
   AnswerClock(Duration measured) {
     answers =
         new AtomicLongArray(Math.toIntExact((measured.toNanos() + EXTRA_NANOS) / INTERVAL_NANOS));
@@ -44,7 +44,7 @@ final class AnswerClock {
     }
   }
 
-  /** What has been counted in the whole intervals up to now. */
+  /** Returns the counts of all complete intervals so far. */
   Timeline until(long now) {
     long whole = Math.min(answers.length(), (now - begun) / INTERVAL_NANOS);
     List<Long> counts = new ArrayList<>();

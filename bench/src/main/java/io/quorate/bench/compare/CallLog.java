@@ -5,13 +5,13 @@ package io.quorate.bench.compare;
 import java.util.Arrays;
 
 /**
- * The calls of one client: how many writes there were and how they ended, and the calls themselves,
- * in order, in plain arrays. Of these no more than a given number is kept, since a run may last for
- * hours: where they become more, those on the upper half of the keys are let go, so that all calls
- * on the lower ones are there, always. Confined.
+ * Records one client's calls in order, and counts its writes by outcome. Not thread-safe.
+ *
+ * <p>A run can last for hours, so the number of retained calls is bounded. At the limit, the calls
+ * on the upper half of the keys are discarded. The history of each remaining key stays complete.
  */
 final class CallLog {
-  /** How a call ended. */
+  /** The outcome of a call. */
   enum End {
     OPEN,
     ANSWERED,
@@ -36,10 +36,10 @@ final class CallLog {
   private byte[] ends = new byte[256];
 
   /**
-   * An empty log.
+   * Creates an empty log.
    *
-   * @param keys how many keys there are
-   * @param callsMax how many calls are kept, unless a single key has more
+   * @param keys the number of keys
+   * @param callsMax the maximum number of retained calls, unless a single key has more
    */
   CallLog(int keys, int callsMax) {
     this.keysKept = keys;
@@ -115,22 +115,22 @@ final class CallLog {
     ends = Arrays.copyOf(ends, larger);
   }
 
-  /** Writes that can have taken effect: all but those that were surely not applied. */
+  /** Returns the number of writes that were or may have been applied. */
   long writesPossible() {
     return writesPossible;
   }
 
-  /** Writes that were answered. */
+  /** Returns the number of acknowledged writes. */
   long writesAcknowledged() {
     return writesAcknowledged;
   }
 
-  /** Every call on a key below this one is kept. */
+  /** Returns the exclusive upper bound of the keys whose calls are retained. */
   int keysKept() {
     return keysKept;
   }
 
-  /** Calls that are kept; the methods below number them from 0. */
+  /** Returns the number of retained calls. The accessors index them from 0. */
   int size() {
     return size;
   }
@@ -151,7 +151,7 @@ final class CallLog {
     return ended[call];
   }
 
-  /** The counter's value that the answer told. */
+  /** Returns the counter value in a call's response. */
   long value(int call) {
     return values[call];
   }

@@ -12,24 +12,24 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One comparison, the same for every contender.
+ * The options of a comparison, which apply to every contender.
  *
- * @param backends contenders by name
+ * @param backends names of the contenders
  * @param replicas size of each group
- * @param warmup load before anything is measured
- * @param duration load that is measured; the fault falls into its middle
- * @param clients calls outstanding, at most
- * @param ratePerSecond calls made a second; 0: the next one when the last one is answered
+ * @param warmup duration of the load before measuring
+ * @param duration measurement period; the fault is injected halfway through
+ * @param clients maximum number of outstanding calls
+ * @param ratePerSecond calls per second, or 0 for a closed loop
  * @param payloadBytes size of a command
- * @param readPercent share of linearizable reads, 0 to 100
- * @param keys counters that the calls spread over
- * @param fault what happens in the middle
- * @param repeat runs of each contender, interleaved
- * @param seed of keys and mix
- * @param report folder for results and histograms
- * @param store for contenders that need one
- * @param settings of every contender beside the defaults, by full key
- * @param conditions under which all contenders run
+ * @param readPercent percentage of calls that are reads, 0 to 100
+ * @param keys number of counters that the calls are spread over
+ * @param fault the fault to inject
+ * @param repeat number of interleaved runs of each contender
+ * @param seed seed for choosing keys and operations
+ * @param report directory for results and histograms
+ * @param store object store for the contenders that need one
+ * @param settings overrides of the default settings, by full key
+ * @param conditions layout, durability and read consistency
  */
 public record CompareOptions(
     List<String> backends,
@@ -50,49 +50,50 @@ public record CompareOptions(
     Conditions conditions) {
 
   /**
-   * Where the contenders that need an object store have it.
+   * The object store for the contenders that need one.
    *
-   * @param url an S3 endpoint with credentials in the environment; null: the embedded one
-   * @param bucket in which groups of the comparison put their logs, each below a prefix of its own
-   * @param latency of the embedded endpoint
-   * @param prices of requests
+   * @param url an S3 endpoint whose credentials are in the environment, or null for the embedded
+   *     one
+   * @param bucket the bucket for the logs; each group uses its own prefix
+   * @param latency the latency model of the embedded endpoint
+   * @param prices the request prices
    */
   public record ObjectStoreOptions(
       @Nullable URI url, String bucket, Latency latency, Prices prices) {
 
-    /** The embedded endpoint, as fast as it goes, at the prices of S3 Standard. */
+    /** Returns options for the embedded endpoint, with no added latency and S3 Standard prices. */
     public static ObjectStoreOptions embedded() {
       return new ObjectStoreOptions(null, "compare", Latency.NONE, Prices.shipped("standard"));
     }
   }
 
-  /** What happens in the middle. */
+  /** The fault that is injected halfway through a run. */
   public enum Fault {
-    /** The leader stops at once, without a word to anybody. */
+    /** The leader stops abruptly, without notifying its peers. */
     KILL_LEADER,
-    /** The leader does nothing for a while, then goes on as if nothing had been. */
+    /** The leader is paused and later resumed. */
     PAUSE_LEADER,
-    /** No write of the leader's log ends for a while, and none fails. */
+    /** The leader's log writes hang temporarily, without failing. */
     STALL_DISK,
-    /** Nothing passes between the leader and the other replicas, nor its object store. */
+    /** The leader is cut off from the other replicas and from the object store. */
     PARTITION_LEADER,
-    /** The object store refuses every request for a while, as a throttled one does. */
+    /** The object store temporarily throttles every request. */
     S3_503,
-    /** Nothing. */
+    /** No fault. */
     NONE;
 
-    /** As it is written on the command line. */
+    /** Returns the name used on the command line. */
     public String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether it passes. */
+    /** Returns true if the fault is temporary. */
     boolean heals() {
       return this != KILL_LEADER && this != NONE;
     }
   }
 
-  /** Refuses what cannot be run, in the words of the command line. */
+  /** Validates the options. Error messages name the command-line flags. */
   public CompareOptions {
     require(!backends.isEmpty(), "--backends must name at least one backend");
     require(replicas >= 1 && replicas <= 7, "--replicas must be 1 to 7, was " + replicas);

@@ -11,31 +11,31 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs every contender through the same load and the same fault, one after the other, and round
- * after round, so that a noisy machine hurts all alike.
+ * Runs each contender in turn under the same load and fault. Rounds are interleaved, so that noise
+ * on the machine affects all contenders equally.
  */
 public final class Comparison {
 
-  /** Is told what goes on, for the screen. */
+  /** Receives progress updates for display. */
   public interface Progress {
-    /** The next point of a sweep; without a sweep both are empty. */
+    /** Called before each point of a sweep. Both arguments are empty if there is no sweep. */
     default void point(String option, String value) {}
 
-    /** The next run, of a contender's {@code of} at this point. */
+    /** Called before each run. {@code of} is the number of rounds at this point. */
     default void run(String contender, int round, int of) {}
 
-    /** A new phase of a contender's run. */
+    /** Called when a run enters a new phase. */
     void phase(String contender, String what);
 
-    /** A second of load has passed. */
+    /** Called after each second of load. */
     void second(String contender, String phase, long remainingSeconds, long callsInTheLastSecond);
   }
 
-  /** Makes groups of replicas by name of the contender. */
+  /** Starts a replica group for a named contender. */
   interface Groups {
     ContenderGroup start(String contender, CompareOptions options);
 
-    /** What the replicas are made of, for people. */
+    /** Describes the contender's transport and storage. */
     default String parts(String contender) {
       return "gRPC on loopback, log on disk";
     }
@@ -43,7 +43,7 @@ public final class Comparison {
 
   private static final int RECOVERY_SECONDS_MAX = 30;
 
-  /** How long a fault stays that passes, unless the run is shorter. */
+  /** Duration of a temporary fault, unless the run ends sooner. */
   private static final Duration FAULT_MAX = Duration.ofSeconds(5);
 
   private static final Duration AFTER_FAULT_MIN = Duration.ofSeconds(1);
@@ -52,7 +52,7 @@ public final class Comparison {
   private final Progress progress;
   private final Groups groups;
 
-  /** A comparison with replicas in this process, over loopback and with real files. */
+  /** Creates a comparison that runs replicas on this machine, over loopback and with real files. */
   public Comparison(CompareOptions options, Progress progress) {
     this(options, progress, new RealGroups());
   }
@@ -79,7 +79,8 @@ public final class Comparison {
     progress.phase(
         contender,
         "starting " + options.replicas() + " replicas (" + groups.parts(contender) + ")");
-    // Or this run pays for the check of the last one, by pauses that are longer than a failover.
+    // Collect the garbage of the previous history check now. Otherwise it causes pauses longer than
+    // a failover in this run.
     System.gc();
     try (ContenderGroup group = groups.start(contender, options)) {
       Workload workload = warmedUp(contender, group);
@@ -96,7 +97,7 @@ public final class Comparison {
       SortedMap<String, Long> counts = difference(group.counters(), before);
       long batches = counts.getOrDefault("batches_proposed", 0L);
       double putsPerBatch = batches == 0 ? 0 : (double) Prices.writes(counts) / batches;
-      // Nobody is asked anything right after it: that would be measured as part of the gap.
+      // Do not query the replicas right after the fault, because that would lengthen the gap.
       String fault = strike(contender, workload, group);
       if (options.fault().heals()) {
         rest = passingFault(contender, rest, workload, group);
@@ -137,7 +138,7 @@ public final class Comparison {
     return workload;
   }
 
-  /** Lets the fault happen, if one is asked for; says what was done. */
+  /** Injects the configured fault, if any, and returns its description. */
   private String strike(String contender, Workload workload, ContenderGroup group) {
     if (options.fault() == CompareOptions.Fault.NONE) {
       return Measured.NO_FAULT;
@@ -148,14 +149,14 @@ public final class Comparison {
     return fault;
   }
 
-  /** How many began; 0 before or after is an epoch that nobody told. */
+  /** Returns the number of new epochs, or empty if either epoch is 0 (not reported). */
   private static OptionalLong epochs(long before, long after) {
     return before == 0 || after == 0
         ? OptionalLong.empty()
         : OptionalLong.of(Math.max(0, after - before));
   }
 
-  /** Lets the fault pass; returns how long the load is to go on after it. */
+  /** Runs the load during a temporary fault, heals it, and returns the remaining load duration. */
   private Duration passingFault(
       String contender, Duration rest, Workload workload, ContenderGroup group)
       throws InterruptedException {
@@ -167,7 +168,7 @@ public final class Comparison {
     return after;
   }
 
-  /** A gap is known only when it has ended: goes on until there are answers after the fault. */
+  /** Keeps the load running until responses resume, because only then is the gap known. */
   private void awaitRecovery(String contender, Workload workload, ContenderGroup group)
       throws InterruptedException {
     for (int second = 0; second < RECOVERY_SECONDS_MAX && workload.unanswered(); second++) {
@@ -181,7 +182,7 @@ public final class Comparison {
     }
   }
 
-  /** Lets the load run; tells of every second, and how much is left with what comes after it. */
+  /** Runs the load and reports progress every second. The remaining time includes {@code after}. */
   private void load(
       String contender,
       String phase,

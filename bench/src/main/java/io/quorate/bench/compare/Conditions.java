@@ -7,47 +7,47 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Under which conditions the contenders run, beside the load.
+ * The conditions of a comparison other than the load.
  *
  * @param layout where the replicas run
- * @param durability what a command has survived when it is acknowledged
- * @param reads how fresh reads are: {@code linearizable}, {@code lease}, {@code bounded:MILLIS} or
+ * @param durability the failures that an acknowledged command survives
+ * @param reads the read consistency: {@code linearizable}, {@code lease}, {@code bounded:MILLIS} or
  *     {@code local}
  */
 public record Conditions(Layout layout, Durability durability, String reads) {
   private static final String BOUNDED = "bounded:";
 
-  /** All replicas in this process, synced, linearizable. */
+  /** In-process replicas, fsync and linearizable reads. */
   public static final Conditions DEFAULT =
       new Conditions(Layout.LOCAL, Durability.FSYNC, "linearizable");
 
   /** Where the replicas run. */
   public enum Layout {
-    /** All in this process, beside the load. */
+    /** In the same process as the load generator. */
     LOCAL,
-    /** Each in a process of its own. */
+    /** One process per replica. */
     PROCESS
   }
 
-  /** What a command has survived when it is acknowledged. */
+  /** The failures that an acknowledged command survives. */
   public enum Durability {
-    /** The loss of power of all machines. */
+    /** Survives a power failure of all machines. */
     FSYNC,
-    /** The death of all processes; what the operating system held is lost with the power. */
+    /** Survives a crash of all processes, but not a power failure, which loses the page cache. */
     OS
   }
 
-  /** Refuses a freshness that is none. */
+  /** Validates the read consistency. */
   public Conditions {
     parse(reads);
   }
 
-  /** How fresh reads are, for our own backends. */
+  /** Returns the read consistency for Quorate's backends. */
   ReadConsistency consistency() {
     return parse(reads);
   }
 
-  /** Whether a read must show everything that was acknowledged before it began. */
+  /** Returns true if a read must reflect every write acknowledged before it started. */
   boolean readsAreLinearizable() {
     return parse(reads) instanceof ReadConsistency.Linearizable
         || parse(reads) instanceof ReadConsistency.Lease;

@@ -6,15 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A way to replicate {@link CounterMachine}: how its replicas start, how its clients reach them,
- * and under which settings. One instance serves all runs of a comparison.
+ * A system under test that replicates {@link CounterMachine}. It starts replicas, connects clients
+ * and describes its settings. One instance serves all runs of a comparison.
  */
 public interface Contender {
 
-  /** What its replicas are made of, for people. */
+  /** Describes the transport and storage. */
   String parts();
 
-  /** How many ports a replica needs beside the one at which clients and others reach it. */
+  /** Returns the number of ports that a replica needs in addition to its main port. */
   default int morePorts() {
     return 0;
   }
@@ -25,21 +25,21 @@ public interface Contender {
   /**
    * Starts a replica in this process.
    *
-   * @param node 1 for the first member
-   * @throws IllegalStateException it cannot start; says why
+   * @param node the member number, counting from 1
+   * @throws IllegalStateException if the replica cannot start
    */
   Replica start(GroupSetup setup, int node);
 
-  /** Connects to the group; none of its replicas need run yet. */
+  /** Creates a client of the group. The replicas do not have to be running yet. */
   Target connect(GroupSetup setup);
 
   /**
-   * Removes what replicas that were killed left outside of the folder of the group; none runs any
-   * more.
+   * Deletes files that killed replicas left outside the group's directory. Called after all have
+   * stopped.
    */
   default void cleanUp(GroupSetup setup) {}
 
-  /** The version in the name of the jar that a class came from; "unknown" without one. */
+  /** Returns the version in the file name of a class's jar, or "unknown". */
   static String version(Class<?> type) {
     String place = type.getProtectionDomain().getCodeSource().getLocation().getPath();
     Matcher version = Pattern.compile("-(\\d[^/]*)\\.jar$").matcher(place);

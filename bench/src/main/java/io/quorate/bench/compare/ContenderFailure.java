@@ -4,7 +4,7 @@ package io.quorate.bench.compare;
 
 import org.jspecify.annotations.Nullable;
 
-/** A contender could not be run to its end, so that there is nothing to compare; says why. */
+/** Thrown when a contender cannot complete its run, which leaves no result to compare. */
 public final class ContenderFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

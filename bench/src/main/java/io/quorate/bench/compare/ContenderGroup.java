@@ -5,35 +5,35 @@ package io.quorate.bench.compare;
 import java.nio.file.Path;
 import java.util.SortedMap;
 
-/** A group of replicas under test, with its real parts. */
+/** A running group of replicas under test. */
 interface ContenderGroup extends AutoCloseable {
 
-  /** Its client, over the network. */
+  /** Returns the group's network client. */
   Target target();
 
   /** Describes its configuration for the report. */
   Description describe();
 
-  /** Waits until a leader serves; says who. */
+  /** Waits until a leader serves requests, and returns its name. */
   String awaitLeader();
 
-  /** Lets the fault happen; says what was done to whom. */
+  /** Injects a fault, and returns a description that names its target. */
   String strike(CompareOptions.Fault fault);
 
-  /** Ends a fault that passes; says what was done. */
+  /** Ends a temporary fault and returns a description of the action. */
   default String heal() {
     return "";
   }
 
-  /** Counts of all replicas, added up; of a killed one, up to its end. */
+  /** Returns the counters summed over all replicas, including killed ones. */
   SortedMap<String, Long> counters();
 
-  /** The highest epoch that a replica which runs tells; 0 if none does. */
+  /** Returns the highest epoch that a running replica reports, or 0 if none reports one. */
   default long epoch() {
     return 0;
   }
 
-  /** Waits until all replicas that run have applied the same, and compares their state. */
+  /** Waits for all running replicas to catch up, and returns true if their states are equal. */
   boolean statesAgree();
 
   /** Returns the CPU time of the replicas in other processes, including killed ones. */
@@ -41,18 +41,18 @@ interface ContenderGroup extends AutoCloseable {
     return 0;
   }
 
-  /** Folder with the files of the replicas. */
+  /** Returns the directory that contains the replicas' files. */
   Path files();
 
-  /** Whether all replicas run in this process. */
+  /** Returns true if all replicas run in this process. */
   default boolean isHere() {
     return true;
   }
 
   /**
-   * Does nothing while all is well.
+   * Checks that the replicas are still running.
    *
-   * @throws IllegalStateException a replica ended without having been told to; says what is known
+   * @throws ContenderFailure if a replica exited unexpectedly
    */
   default void check() {}
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Contenders by name: our backends, and libraries of others. */
+/** Looks up contenders by name: Quorate's backends and third-party libraries (peers). */
 public final class Contenders {
   /** Names of the backends on the class path. */
   public static final List<String> BACKENDS =
@@ -16,18 +16,18 @@ public final class Contenders {
           .map(plugin -> plugin.get().name())
           .toList();
 
-  /** Names of libraries that are not ours. */
+  /** Names of the third-party libraries. */
   public static final List<String> PEERS = List.of("ratis", "jraft", "aeron");
 
-  /** A peer has threads and pools for the life of the process: one instance is enough. */
+  /** One instance per contender, because a peer's threads and pools live as long as the process. */
   private static final Map<String, Contender> LOADED = new ConcurrentHashMap<>();
 
   private Contenders() {}
 
   /**
-   * Says before anything is started what our backends would refuse of the settings.
+   * Validates the settings of Quorate's backends before anything starts.
    *
-   * @throws io.quorate.node.config.ConfigurationException names all that is wrong
+   * @throws io.quorate.node.config.ConfigurationException if any are invalid; it lists all problems
    */
   public static void check(CompareOptions options) {
     for (String name : options.backends()) {
@@ -38,10 +38,9 @@ public final class Contenders {
   }
 
   /**
-   * The contender of that name.
+   * Returns the contender with the given name.
    *
-   * @throws ContenderFailure it is a peer whose library is not at hand; says where it was looked
-   *     for
+   * @throws ContenderFailure if a peer's jars are missing; the message names the expected directory
    */
   static Contender named(String name) {
     return LOADED.computeIfAbsent(

@@ -12,20 +12,17 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * What the machine counted over the measured time.
+ * Resource usage during the measurement period. Disk and loopback values cover the whole machine.
+ * Optional values are empty if the operating system does not report them.
  *
- * @param cpuNanos CPU time of the replicas, the load and what is between them
- * @param othersShare share of the machine's CPU that went elsewhere, 0 to 1; absent where the
- *     system does not tell
- * @param diskBytes bytes written to the disk with the replicas' files, by whomever; absent where
- *     the system does not tell
- * @param diskFlushes how often that disk was told to empty its cache, by whomever; absent where the
- *     system does not tell
- * @param loopbackPackets packets from this machine to itself, by whomever; absent where the system
- *     does not tell
- * @param loopbackBytes bytes of these packets
- * @param allocatedBytes on the heap, by all threads of this process; absent when the replicas have
- *     processes of their own
+ * @param cpuNanos CPU time of the replicas, the load generator and the components between them
+ * @param othersShare fraction of the machine's CPU capacity that other processes used, 0 to 1
+ * @param diskBytes bytes written to the disk that holds the replicas' files
+ * @param diskFlushes cache flushes of that disk
+ * @param loopbackPackets packets sent over loopback
+ * @param loopbackBytes total size of those packets
+ * @param allocatedBytes heap allocation by all threads of this process; empty if the replicas run
+ *     in separate processes
  */
 public record Costs(
     long cpuNanos,
@@ -44,7 +41,7 @@ public record Costs(
         : 0;
   }
 
-  /** Counts from its making. Confined. */
+  /** Measures resource usage since its creation. Not thread-safe. */
   static final class Meter {
     private static final long NANOS_PER_TICK = 10_000_000;
 
@@ -59,11 +56,12 @@ public record Costs(
     private final long begunNanos = System.nanoTime();
 
     /**
-     * Begins to count.
+     * Starts measuring.
      *
-     * @param replicas CPU time of the replicas' processes, including those that have exited
-     * @param replicasAreHere whether they run in this process
-     * @param files folder on the disk that they write to
+     * @param replicas supplies the CPU time of the replicas' processes, including those that have
+     *     exited
+     * @param replicasAreHere whether the replicas run in this process
+     * @param files a directory on the disk that they write to
      */
     Meter(LongSupplier replicas, boolean replicasAreHere, Path files) {
       this.replicas = replicas;
@@ -119,7 +117,7 @@ public record Costs(
           : -1;
     }
 
-    /** Time that the processors were not idle, all together; −1 where the system does not tell. */
+    /** Returns the total non-idle time of all processors, or -1 if it is unavailable. */
     private static long busyNanos() {
       try {
         List<String> lines = Files.readAllLines(Path.of("/proc/stat"));

@@ -12,13 +12,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The state machine of the comparison: counters by key, and a diary of what each client's commands
- * did, so that lost and repeated commands show in the state itself.
+ * The state machine of the comparison. It keeps a counter per key, and per-client statistics (the
+ * diary) that reveal lost and duplicate commands.
  *
- * <p>A command is {@code client (4 bytes), key (4), number (8)} and padding; its answer is the new
- * value of the key's counter, 8 bytes. The numbers of one client ascend, but a command of which
- * nobody knew may take effect after its successors: of each client the last 64 numbers are
- * remembered, and a command is a duplicate if its number is among them, or older.
+ * <p>A command is {@code client (4 bytes), key (4), number (8)} plus padding. Its result is the
+ * counter's new value, 8 bytes. Each client's numbers increase, but a command with an unknown
+ * outcome may be applied after its successors. The machine therefore tracks a window of 64 numbers
+ * per client. A command is a duplicate if its number was already seen or is older than the window.
  */
 public final class CounterMachine implements StateMachine {
   /** Bytes of a command before its padding. */
@@ -32,7 +32,7 @@ public final class CounterMachine implements StateMachine {
   private final long[] counts;
   private final long[] duplicates;
 
-  /** Counters for these many keys and clients. */
+  /** Creates a state machine for the given numbers of keys and clients. */
   public CounterMachine(int keys, int clients) {
     values = new long[keys];
     lastNumbers = new long[clients];
@@ -50,14 +50,16 @@ public final class CounterMachine implements StateMachine {
     return command;
   }
 
-  /** Asks for the value of one key: 8 bytes. */
+  /** Returns the query for the 8-byte value of a key. */
   static byte[] valueOf(int key) {
     byte[] query = new byte[4];
     Bytes.putInt(query, 0, key);
     return query;
   }
 
-  /** Asks for the diary: for each client last number, count and duplicates, 8 bytes each. */
+  /**
+   * Returns the query for each client's last number, command count and duplicates, 8 bytes each.
+   */
   public static byte[] diary() {
     return new byte[0];
   }
@@ -72,7 +74,7 @@ public final class CounterMachine implements StateMachine {
     return apply(command);
   }
 
-  /** The same, for those who have no context to give. */
+  /** Applies a command without a context, for third-party libraries. */
   public byte[] apply(byte[] command) {
     int client = Bytes.getInt(command, 0);
     int key = Bytes.getInt(command, 4);
@@ -87,7 +89,10 @@ public final class CounterMachine implements StateMachine {
     return answer;
   }
 
-  /** Notes the number; bit n of {@code recent} stands for the client's last number minus n. */
+  /**
+   * Records a number and returns true if it is a duplicate. Bit n of {@code recent} represents the
+   * client's last number minus n.
+   */
   private boolean isRepeated(int client, long number) {
     long ahead = number - lastNumbers[client];
     if (ahead > 0) {

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk below a folder, as the system counts it. What the system charges to processes ({@code
- * write_bytes}) is of no use here: with large folios a record of 300 bytes in a preallocated file
- * is charged as a megabyte, of which the disk sees one block.
+ * Reads kernel statistics for the block device that holds a directory. The per-process {@code
+ * write_bytes} is misleading here: with large folios, a 300-byte record in a preallocated file
+ * counts as a megabyte, although the disk writes only one block.
  */
 final class Device {
   private static final long SECTOR_BYTES = 512;
@@ -23,7 +23,7 @@ final class Device {
 
   private static final int FLUSHES = 18;
 
-  /** A volume on a mapper on a partition of a disk is three; more would be a loop. */
+  /** Guards against cycles. A volume on a mapper on a partition needs only three layers. */
   private static final int LAYERS_MAX = 8;
 
   private final Path statistics;
@@ -37,11 +37,11 @@ final class Device {
   }
 
   /**
-   * Counts since the system began, by whomever; each is absent where the system does not tell.
+   * System-wide counts since boot. Each is empty if the operating system does not report it.
    *
-   * @param writtenBytes to the partition or volume
-   * @param flushes how often the whole disk was told to empty its cache, and did. Requests that
-   *     come while it is at it share the next one
+   * @param writtenBytes bytes written to the partition or volume
+   * @param flushes completed cache flushes of the whole disk; requests that arrive during a flush
+   *     share the next one
    */
   record Counts(OptionalLong writtenBytes, OptionalLong flushes) {}
 
@@ -56,18 +56,22 @@ final class Device {
             Files.exists(file) ? file.toRealPath() : file, statistics, Path.of("/sys/class/block"));
       }
     } catch (IOException e) {
-      // As for a folder that is on no device of this machine.
+      // Treat it like a directory that is not on a local device.
     }
     return new Device(statistics, null, null);
   }
 
-  /** A device by its file, and where the system describes devices. */
+  /**
+   * Returns the device for a device file, given the locations of the kernel's device information.
+   */
   static Device of(Path device, Path statistics, Path blockDevices) {
     String name = String.valueOf(device.getFileName());
     return new Device(statistics, name, whole(blockDevices.resolve(name)));
   }
 
-  /** Only whole disks count flushes; a volume that lies on several has no such disk. */
+  /**
+   * Returns the underlying disk, or null if there is no single one. Only whole disks count flushes.
+   */
   private static @Nullable String whole(Path described) {
     try {
       Path at = described.toRealPath();
@@ -122,7 +126,7 @@ final class Device {
         sectors.isPresent()
             ? OptionalLong.of(sectors.getAsLong() * SECTOR_BYTES)
             : OptionalLong.empty(),
-        // A disk that never flushed has no cache to empty, or a driver that does not count.
+        // Zero flushes means that the disk has no cache or that its driver does not count them.
         flushes.orElse(0) == 0 ? OptionalLong.empty() : flushes);
   }
 }

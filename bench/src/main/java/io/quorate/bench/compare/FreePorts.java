@@ -11,27 +11,27 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of this machine that nobody has. None of those that the system gives to whoever asks for
- * any: between the choice and the start of a replica a client would get it, or a replica beside it.
+ * Finds unused local ports. It avoids the ephemeral range, where a client or another replica could
+ * take a port before its replica starts.
  */
 public final class FreePorts {
   private static final int LOWEST = 10_000;
-  // Linux gives those from 32,768 on to outgoing connections, others those from 49,152 on.
+  // Ephemeral ports start at 32,768 on Linux and at 49,152 elsewhere.
   private static final int HIGHEST = 31_999;
 
   private FreePorts() {}
 
   /**
-   * So many different ports, free for TCP and for UDP at this moment.
+   * Returns {@code count} distinct ports that are currently free for both TCP and UDP.
    *
-   * @throws IllegalStateException if there are not so many
+   * @throws IllegalStateException if too few are free
    */
   public static List<Integer> of(int count) {
-    // Others choose, too: not all are to begin at the same one.
+    // Start at a random port to avoid collisions with concurrent callers.
     return from(ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1), count);
   }
 
-  /** The same, looking from a port on, and behind the highest from the lowest. */
+  /** Searches for free ports from {@code first}, wrapping around at the end of the range. */
   static List<Integer> from(int first, int count) {
     int all = HIGHEST - LOWEST + 1;
     List<Integer> ports = new ArrayList<>();

@@ -7,21 +7,21 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all replicas and clients of one group under test must know. Plain values, so that it can be
- * handed to another process as JSON.
+ * The configuration shared by the replicas and clients of one group. It holds only plain values, so
+ * it can be passed to another process as JSON.
  *
- * @param contender its name
- * @param group name of the group, new for each run
- * @param directory for the files of all replicas, each below a folder of its own
- * @param ports on loopback, on which the replicas listen, in the order of the members
- * @param morePorts for each replica, as many as its contender asked for
- * @param doors for each replica, the ports at which it finds each member: those of proxies, or
- *     {@code ports}; at its own place its own port
- * @param keys of the counters
- * @param clients that may call
- * @param store object store; null for a contender that has none
- * @param conditions of the comparison
- * @param settings beside the defaults, by full key; those of one contender mean nothing to others
+ * @param contender name of the contender
+ * @param group name of the group, unique to each run
+ * @param directory parent of the replicas' data directories
+ * @param ports loopback ports that the replicas listen on, in member order
+ * @param morePorts for each replica, the additional ports that the contender requested
+ * @param doors for each replica, the port through which it reaches each member: a proxy's port or
+ *     one of {@code ports}; its own entry is its own port
+ * @param keys number of counters
+ * @param clients number of clients
+ * @param store the object store, or null if the contender uses none
+ * @param conditions layout, durability and read consistency
+ * @param settings overrides of the defaults, by full key; a contender ignores those of others
  */
 public record GroupSetup(
     String contender,
@@ -37,36 +37,36 @@ public record GroupSetup(
     SortedMap<String, String> settings) {
 
   /**
-   * An object store.
+   * The location of a group's log in an object store.
    *
-   * @param urls of an S3 endpoint, for each replica its own: that of a proxy, or all the same
-   * @param bucket with the log of the group
-   * @param prefix of its keys
-   * @param embedded whether the endpoint is that of the comparison, which asks for no credentials
+   * @param urls the S3 endpoint for each replica; they differ only if proxies are used
+   * @param bucket the bucket that holds the log
+   * @param prefix the group's key prefix
+   * @param embedded whether this is the embedded endpoint, which needs no credentials
    */
   public record Store(List<String> urls, String bucket, String prefix, boolean embedded) {}
 
-  /** Whether an acknowledged command must have been synced. */
+  /** Returns true if a command must be synced before it is acknowledged. */
   public boolean synced() {
     return conditions.durability() == Conditions.Durability.FSYNC;
   }
 
-  /** What that means where a majority decides, for people. */
+  /** Describes the durability of a majority-based protocol for the report. */
   public String durability() {
     return synced() ? "fsync on a majority" : "page cache of a majority";
   }
 
-  /** {@code 127.0.0.1:PORT} of each replica, in the order of the members. */
+  /** Returns {@code 127.0.0.1:PORT} for each replica, in member order. */
   public List<String> addresses() {
     return ports.stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
-  /** Whether replicas reach each other through {@link Links}. */
+  /** Returns true if replicas connect to each other through {@link Links}. */
   boolean isWired() {
     return !doors.get(0).equals(ports);
   }
 
-  /** A state machine for one replica of the group. */
+  /** Creates a state machine for one replica. */
   public CounterMachine machine() {
     return new CounterMachine(keys, clients);
   }

@@ -14,24 +14,24 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a run counts: all calls on a sample of the keys must be linearizable, and the
- * final state must hold every acknowledged write once. The latter is asked of all calls.
+ * Checks that a run is valid. The calls on a sample of the keys must be linearizable. The final
+ * state must contain every acknowledged write, on any key, exactly once.
  */
 final class HistoryCheck {
   /**
-   * Beyond this many calls a sample of the keys is searched: enough to find what is systematic.
-   * Since clients halve their logs, it may be a quarter of this.
+   * The number of calls beyond which only a sample of the keys is checked. That is enough to find
+   * systematic errors. Clients halve their logs, so the sample may be a quarter of this size.
    */
   private static final int CALLS_SEARCHED_MAX = 300_000;
 
-  /** What a client keeps at least, however many clients there are. */
+  /** Minimum log capacity per client, regardless of the number of clients. */
   private static final int CALLS_KEPT_MIN = 64;
 
   private record Instant(long nanos, boolean end, CallLog calls, int call, int client) {}
 
   private HistoryCheck() {}
 
-  /** The log of one of the clients, which keeps its share of what will be searched. */
+  /** Creates a log sized for one client's share of the checked calls. */
   static CallLog log(CompareOptions options) {
     int share = CALLS_SEARCHED_MAX / options.clients();
     return new CallLog(options.keys(), Math.max(CALLS_KEPT_MIN, share));
@@ -47,7 +47,7 @@ final class HistoryCheck {
     return verdict(options, workload.clients(), diary, group.statesAgree());
   }
 
-  /** The verdict on calls and a final state, however they came about. */
+  /** Checks the given calls against the final state. */
   static HistoryVerdict verdict(
       CompareOptions options, List<Workload.Client> clients, byte[] diary, boolean statesAgree) {
     List<String> problems = new ArrayList<>();
@@ -87,8 +87,8 @@ final class HistoryCheck {
   }
 
   /**
-   * The calls on the first keys, in the order of their begins and ends; without reads if those were
-   * allowed to be stale.
+   * Builds the time-ordered history of the first {@code keys} keys. Omits reads if they may be
+   * stale.
    */
   private static History history(List<Workload.Client> clients, int keys, boolean reads) {
     List<Instant> instants = new ArrayList<>();
@@ -103,7 +103,7 @@ final class HistoryCheck {
         }
       }
     }
-    // At equal times begins come first: such calls overlap.
+    // On a tie, invocations sort first, so that the calls count as concurrent.
     instants.sort(Comparator.comparingLong(Instant::nanos).thenComparing(Instant::end));
     History history = new History();
     int[][] ids = new int[clients.size()][];

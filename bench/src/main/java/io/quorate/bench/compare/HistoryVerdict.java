@@ -5,14 +5,14 @@ package io.quorate.bench.compare;
 import java.util.List;
 
 /**
- * What the history of a run showed.
+ * The result of checking a run's history.
  *
- * @param checked calls that the linearizability check went through
- * @param linearizable whether every key's calls can be put in one order that explains all answers
- * @param lost acknowledged writes that the final state does not have
- * @param duplicates writes that were applied more than once
- * @param statesAgree whether all replicas that ran to the end hold the same state
- * @param problems what is wrong, for people; empty if nothing is
+ * @param checked number of calls checked for linearizability
+ * @param linearizable whether the calls on every checked key are linearizable
+ * @param lost number of acknowledged writes missing from the final state
+ * @param duplicates number of writes that were applied more than once
+ * @param statesAgree whether all surviving replicas have the same state
+ * @param problems descriptions of the violations, if any
  */
 public record HistoryVerdict(
     long checked,
@@ -22,7 +22,7 @@ public record HistoryVerdict(
     boolean statesAgree,
     List<String> problems) {
 
-  /** Whether the run counts. */
+  /** Returns true if the run passed all checks. */
   public boolean good() {
     return linearizable && lost == 0 && duplicates == 0 && statesAgree && problems.isEmpty();
   }

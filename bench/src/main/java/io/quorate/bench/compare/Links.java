@@ -13,10 +13,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Wires between replicas that can be cut: for each direction of each pair a door, that is a port of
- * its own through which the one reaches the other. A cut wire passes nothing and breaks no
- * connection, like a network that loses every packet; what was sent meanwhile arrives when it is
- * mended, as TCP would send it again.
+ * TCP proxies that simulate partitions, one for each ordered pair of replicas. A cut link forwards
+ * nothing but keeps its connections open, like a network that drops every packet. The blocked data
+ * arrives when the link is restored, as it would through TCP retransmission.
  */
 final class Links implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -25,12 +24,12 @@ final class Links implements AutoCloseable {
   private final List<Wire> wires = new CopyOnWriteArrayList<>();
 
   /**
-   * Opens a door.
+   * Starts a proxy.
    *
-   * @param from the replica that will use it
-   * @param to the replica behind it; 0 for the object store
-   * @param port at which that one listens, on loopback
-   * @return the port of the door
+   * @param from the replica that connects through it
+   * @param to the destination replica, or 0 for the object store
+   * @param port the destination's loopback port
+   * @return the proxy's port
    */
   int open(int from, int to, int port) throws IOException {
     Wire wire = new Wire(from, to, port);
@@ -39,7 +38,7 @@ final class Links implements AutoCloseable {
     return wire.door.getLocalPort();
   }
 
-  /** Lets nothing pass from or to a replica. */
+  /** Blocks all traffic to and from a replica. */
   void cut(int replica) {
     for (Wire wire : wires) {
       if (wire.from == replica || wire.to == replica) {
@@ -48,7 +47,7 @@ final class Links implements AutoCloseable {
     }
   }
 
-  /** Lets everything pass. */
+  /** Restores all links. */
   void mend() {
     for (Wire wire : wires) {
       wire.set(false);
@@ -62,7 +61,7 @@ final class Links implements AutoCloseable {
     }
   }
 
-  /** One direction of calling; bytes go both ways. */
+  /** A proxy for the connections that one replica opens to another. Data flows both ways. */
   private static final class Wire {
     private final int from;
     private final int to;
@@ -121,7 +120,7 @@ final class Links implements AutoCloseable {
           out.write(chunk, 0, read);
         }
       } catch (IOException e) {
-        // One end is gone, so the other one must learn of it: but not through a cut.
+        // Propagate the disconnect to the other end, but not while the link is cut.
         pass();
       } finally {
         closeQuietly(source);
@@ -129,7 +128,7 @@ final class Links implements AutoCloseable {
       }
     }
 
-    /** Waits while the wire is cut; false once it is closed. */
+    /** Blocks while the link is cut. Returns false once it is closed. */
     private synchronized boolean pass() {
       while (cut && !closed) {
         try {
@@ -158,7 +157,7 @@ final class Links implements AutoCloseable {
       try {
         socket.close();
       } catch (Exception e) {
-        // It is given up either way.
+        // The socket is being discarded anyway.
       }
     }
   }

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The load on one of our own groups, through the public client. */
+/** Sends the load to a Quorate group through the public client. */
 final class LogTarget implements Target {
-  /** Few sessions, each shared by many clients: what a service with one connection looks like. */
+  /** Many clients share a few sessions, as in a service with one connection. */
   private static final int SESSIONS_MAX = 4;
 
   private static final SessionOptions SESSION =

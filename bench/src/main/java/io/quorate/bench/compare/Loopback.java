@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * What the machine has said to itself since it began, by TCP and UDP, whoever it was; each is
- * absent where the system does not tell.
+ * System-wide TCP and UDP loopback traffic since boot. Each value is empty if the operating system
+ * does not report it.
  *
- * @param packets as handed to the interface: a message may take several, several may share one, and
- *     acknowledgements of TCP are packets, too
- * @param bytes headers included
+ * @param packets packets at the interface, including TCP acknowledgements; they do not map
+ *     one-to-one to messages
+ * @param bytes bytes including headers
  */
 record Loopback(OptionalLong packets, OptionalLong bytes) {
-  /** Columns after the name: received bytes and packets; what is sent is received here. */
+  /** Columns after the name: received bytes and packets. On loopback, these equal the sent ones. */
   private static final int BYTES = 0;
 
   private static final int PACKETS = 1;
@@ -37,7 +37,7 @@ record Loopback(OptionalLong packets, OptionalLong bytes) {
         }
       }
     } catch (IOException e) {
-      // Only Linux tells in this way.
+      // This file exists only on Linux.
     }
     return new Loopback(OptionalLong.empty(), OptionalLong.empty());
   }

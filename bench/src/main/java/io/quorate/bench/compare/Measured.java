@@ -11,14 +11,14 @@ import java.util.SortedMap;
  *
  * @param description the configuration of the contender
  * @param calls throughput and latency as the clients saw them
- * @param fault what was done, for people
- * @param counts what the replicas counted over the measured time
- * @param leaderChanges epochs that began in the measured time; absent if replicas do not tell
- * @param perSecondBeforeFault calls answered in a second up to the fault
- * @param putsPerBatch objects written for each batch proposed, up to the fault
- * @param prices of requests to an object store
- * @param verdict what the history showed
- * @param costs what the machine counted over the measured time
+ * @param fault a description of the injected fault
+ * @param counts the replicas' counters over the measurement period
+ * @param leaderChanges new epochs in the measurement period; empty if replicas do not report epochs
+ * @param perSecondBeforeFault calls completed per second before the fault
+ * @param putsPerBatch objects written per proposed batch before the fault
+ * @param prices the object store's request prices
+ * @param verdict the result of the history check
+ * @param costs resource usage over the measurement period
  */
 public record Measured(
     String contender,
@@ -32,53 +32,52 @@ public record Measured(
     Prices prices,
     HistoryVerdict verdict,
     Costs costs) {
-  /** What {@code fault} says when nothing was done. */
+  /** The value of {@code fault} if none was injected. */
   public static final String NO_FAULT = "none";
 
-  /** A count for each thousand answered calls. */
+  /** Returns a counter's value per thousand completed calls. */
   public double perThousand(String counter) {
     return calls.perCall(counts.getOrDefault(counter, 0L) * 1000.0);
   }
 
-  /** Whether the contender has its log in an object store. */
+  /** Returns true if the contender keeps its log in an object store. */
   public boolean usesObjectStore() {
     return Prices.writes(counts) + Prices.reads(counts) > 0;
   }
 
-  /** Requests to an object store for a thousand answered calls. */
+  /** Returns the object store requests per thousand completed calls. */
   public double objectRequestsPerThousand() {
     return calls.perCall((Prices.writes(counts) + Prices.reads(counts)) * 1000.0);
   }
 
-  /** What the requests for a million answered calls cost at this load. */
+  /** Returns the request cost per million completed calls at this load. */
   public double dollarsPerMillion() {
     return calls.perCall(prices.dollars(counts) * 1e6);
   }
 
-  /**
-   * Bytes written to the disk for each answered call, by whomever; absent where the system does not
-   * tell.
-   */
+  /** Returns the system-wide bytes written to disk per completed call, if available. */
   public OptionalDouble diskBytesPerCommand() {
     return perCommand(costs.diskBytes());
   }
 
-  /** Flushes of the disk for a thousand answered calls, by whomever; absent as above. */
+  /** Returns the system-wide disk flushes per thousand completed calls, if available. */
   public OptionalDouble diskFlushesPerThousand() {
     return times(perCommand(costs.diskFlushes()), 1000);
   }
 
-  /** Packets over loopback for a thousand answered calls, by whomever; absent as above. */
+  /** Returns the system-wide loopback packets per thousand completed calls, if available. */
   public OptionalDouble loopbackPacketsPerThousand() {
     return times(perCommand(costs.loopbackPackets()), 1000);
   }
 
-  /** Bytes over loopback for each answered call, by whomever; absent as above. */
+  /** Returns the system-wide loopback bytes per completed call, if available. */
   public OptionalDouble loopbackBytesPerCommand() {
     return perCommand(costs.loopbackBytes());
   }
 
-  /** Bytes allocated for each answered call; absent when replicas have processes of their own. */
+  /**
+   * Returns the bytes allocated per completed call, or empty if replicas run in separate processes.
+   */
   public OptionalDouble allocatedBytesPerCommand() {
     return perCommand(costs.allocatedBytes());
   }
@@ -93,7 +92,7 @@ public record Measured(
     return value.isEmpty() ? value : OptionalDouble.of(value.getAsDouble() * factor);
   }
 
-  /** CPU seconds of all replicas and the load generator for a million answered calls. */
+  /** Returns the CPU seconds of all replicas and the load generator per million completed calls. */
   public double cpuSecondsPerMillion() {
     return calls.perCall(costs.cpuNanos() / 1e9 * 1e6);
   }

@@ -16,14 +16,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Loads a library that is not ours, with the versions that it was made for, apart from our own
- * class path: SOFAJRaft needs a protobuf and a Netty that are years older than ours. Its jars lie
- * in {@code peers/<name>}, beside the folder of our own jars or of our compiled classes; they are
- * read only when somebody asks for that peer.
+ * Loads a third-party library and its dependencies in isolation. SOFAJRaft, for example, needs much
+ * older protobuf and Netty versions than Quorate. The jars are loaded on demand from {@code
+ * peers/<name>}, next to Quorate's jars or compiled classes.
  *
- * <p>Shared with us are the JDK, our own classes but for the adapter, the logging façade, and
- * RocksDB: two versions of its native library in one process would share static variables and
- * crash.
+ * <p>The parent loader provides the JDK, Quorate's classes except the adapter, the logging facade
+ * and RocksDB. Two versions of the RocksDB native library in one process would share static
+ * variables and crash.
  */
 final class PeerLoader extends URLClassLoader {
   private static final String ADAPTERS = "io.quorate.bench.peers.";
@@ -35,7 +34,7 @@ final class PeerLoader extends URLClassLoader {
     super("peer", urls, PeerLoader.class.getClassLoader());
   }
 
-  /** The contender, in a class loader of its own. */
+  /** Loads a contender in a new class loader. */
   static Contender load(String peer) {
     Path own = ownPlace();
     Path folder = folder(own, peer);
@@ -71,7 +70,7 @@ final class PeerLoader extends URLClassLoader {
     });
   }
 
-  /** Beside the jars of the distribution, or in a module's target folder above its classes. */
+  /** Finds a peer's jar directory, in the distribution or in the module's target directory. */
   private static Path folder(Path own, String peer) {
     Path first = own.resolveSibling("peers").resolve(peer);
     Path at = own.getParent();
@@ -106,7 +105,7 @@ final class PeerLoader extends URLClassLoader {
         try {
           loaded = findClass(name);
         } catch (ClassNotFoundException e) {
-          // The JDK has packages beside java and javax, such as org.w3c.
+          // The JDK has packages other than java and javax, such as org.w3c.
           loaded = ClassLoader.getPlatformClassLoader().loadClass(name);
         }
       }
@@ -120,7 +119,7 @@ final class PeerLoader extends URLClassLoader {
     return own != null ? own : super.getResource(name);
   }
 
-  /** Services and native libraries of our own class path are not the peer's. */
+  /** Hides the services and native libraries on Quorate's class path from the peer. */
   @Override
   public Enumeration<URL> getResources(String name) throws IOException {
     return findResources(name);
@@ -137,7 +136,7 @@ final class PeerLoader extends URLClassLoader {
     }
   }
 
-  /** A peer's threads inherit the context class loader under which it starts them. */
+  /** Sets the context class loader around calls to a peer, so that its threads inherit it. */
   private final class Apart implements Contender {
     private final Contender peer;
 

@@ -23,17 +23,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an object store asks for requests and for bytes moved, in dollars, and what machines and
- * disks cost beside it.
+ * Prices in dollars for object store requests, data transfer, machines and disks.
  *
- * @param name of the tariff
- * @param date on which the prices were looked up
- * @param source where they were found
- * @param perMillionWrites writes and lists, refused conditional writes included
- * @param perMillionReads reads, unchanged and absent objects included
- * @param perGigabyteUp bytes written
- * @param perGigabyteDown bytes read
- * @param hosting machines, disks and traffic between them; null: only requests have a price
+ * @param name name of the price list
+ * @param date date on which the prices were looked up
+ * @param source source of the prices
+ * @param perMillionWrites price of writes and lists, including failed conditional writes
+ * @param perMillionReads price of reads, including those of unchanged or missing objects
+ * @param perGigabyteUp price of uploaded data
+ * @param perGigabyteDown price of downloaded data
+ * @param hosting prices of machines, disks and traffic, or null to price only requests
  */
 public record Prices(
     String name,
@@ -46,17 +45,17 @@ public record Prices(
     @Nullable Hosting hosting) {
 
   /**
-   * What it costs to run replicas on rented machines, in dollars.
+   * Prices in dollars for running replicas on rented machines.
    *
-   * @param machine kind of machine, one for each replica
-   * @param machinePerHour price of such a machine
-   * @param volume kind of disk, one for each replica that keeps its log on it
-   * @param volumeGigabytes size of such a disk
-   * @param volumePerGigabyteMonth its price
-   * @param storedGigabytes what a group keeps in an object store: snapshots and log
-   * @param storedPerGigabyteMonth price of that
-   * @param perGigabyteBetweenZones bytes that replicas send each other, each being in a zone of its
-   *     own: what sender and receiver pay together
+   * @param machine machine type; each replica has one machine
+   * @param machinePerHour price of one machine
+   * @param volume volume type; each replica with a local log has one volume
+   * @param volumeGigabytes size of one volume
+   * @param volumePerGigabyteMonth price of volume storage
+   * @param storedGigabytes size of a group's snapshots and log in an object store
+   * @param storedPerGigabyteMonth price of object storage
+   * @param perGigabyteBetweenZones price of traffic between replicas, each in its own zone, for
+   *     sender and receiver combined
    */
   public record Hosting(
       String machine,
@@ -71,7 +70,9 @@ public record Prices(
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
 
-  /** People may write names in any case; what stands there twice or behind the object is a slip. */
+  /**
+   * Parses user files. Ignores the case of names, and rejects duplicate keys and trailing content.
+   */
   private static final ObjectMapper OF_USERS =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -81,7 +82,7 @@ public record Prices(
           .build();
 
   /**
-   * A tariff that ships with this program.
+   * Returns a built-in price list.
    *
    * @param tariff {@code standard} or {@code express}
    */
@@ -98,9 +99,9 @@ public record Prices(
   }
 
   /**
-   * A tariff of the user's.
+   * Reads a price list from a file.
    *
-   * @throws IllegalArgumentException the file cannot be read, or a field is missing or unknown
+   * @throws IllegalArgumentException if the file cannot be read, or a field is missing or unknown
    */
   public static Prices read(Path file) {
     try {
@@ -132,7 +133,7 @@ public record Prices(
     return field.isEmpty() ? line : line + ", at " + field;
   }
 
-  /** What the requests among these counts cost. */
+  /** Returns the cost of the requests and data transfer in these counters. */
   public double dollars(SortedMap<String, Long> counts) {
     return (writes(counts) * perMillionWrites + reads(counts) * perMillionReads) / 1e6
         + (counts.getOrDefault("object_bytes_up", 0L) * perGigabyteUp
@@ -140,7 +141,7 @@ public record Prices(
             / 1e9;
   }
 
-  /** Requests that are paid for as writes. */
+  /** Returns the number of requests billed as writes. */
   public static long writes(SortedMap<String, Long> counts) {
     return sum(counts, "object_create_")
         + sum(counts, "object_replace_")
@@ -148,7 +149,7 @@ public record Prices(
         + sum(counts, "object_list_");
   }
 
-  /** Requests that are paid for as reads. */
+  /** Returns the number of requests billed as reads. */
   public static long reads(SortedMap<String, Long> counts) {
     return sum(counts, "object_get_");
   }

@@ -25,15 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A replica in a process of its own, with the Java, the flags and the class path of this one. What
- * it prints goes into a file. It is asked through its standard input and ends when this process
- * does, however that happens.
+ * A replica in a child process with the same JVM, flags and class path as this one. It takes
+ * requests on standard input, logs to a file, and exits whenever this process does.
  */
 final class ProcessReplica implements Replica {
   private static final int PATIENCE_SECONDS = 30;
   private static final int LAST_LINES = 8;
 
-  /** A replica that is stopped or has too much to do tells nothing: then the last word counts. */
+  /** Timeout for a paused or overloaded replica, after which its last status is used. */
   private static final int STATUS_SECONDS_MAX = 2;
 
   /** Flags that would make processes write over each other's files, or wait for a debugger. */
@@ -45,7 +44,7 @@ final class ProcessReplica implements Replica {
   private final Path log;
   private final Process process;
 
-  /** Made ahead, since what this process does after a kill competes with the election. */
+  /** Created in advance, because any work done after a kill competes with the election. */
   private final CompletableFuture<Void> ended;
 
   private final PrintStream questions;
@@ -67,12 +66,12 @@ final class ProcessReplica implements Replica {
     this.reader = Thread.ofPlatform().name("answers-of-" + name).daemon().start(this::readAnswers);
   }
 
-  /** Starts the process; it takes part when it is ready. */
+  /** Starts the process without waiting for it to be ready. */
   static ProcessReplica start(GroupSetup setup, int node, Path logs) {
     return start(setup, node, logs, ManagementFactory.getRuntimeMXBean().getInputArguments());
   }
 
-  /** The same with these flags for its JVM. */
+  /** Starts the process with the given JVM flags. */
   static ProcessReplica start(GroupSetup setup, int node, Path logs, List<String> flags) {
     String name = "n" + node;
     try {
@@ -115,7 +114,7 @@ final class ProcessReplica implements Replica {
         take(line);
       }
     } catch (IOException e) {
-      // The process is gone: whoever waits is told below.
+      // The process has exited. Pending requests are failed below.
       endWanted |= !process.isAlive();
     }
     for (CompletableFuture<String> answer : asked.values()) {
@@ -124,7 +123,7 @@ final class ProcessReplica implements Replica {
   }
 
   private void take(String line) throws IOException {
-    if (!line.startsWith(ReplicaMain.ANSWER)) { // a warning of the JVM, say
+    if (!line.startsWith(ReplicaMain.ANSWER)) { // for example, a JVM warning
       Files.write(log, List.of(line), StandardOpenOption.APPEND);
       return;
     }
@@ -149,7 +148,7 @@ final class ProcessReplica implements Replica {
     }
   }
 
-  /** Returns when the replica listens, or has had time enough for that. */
+  /** Waits until the replica is listening or the startup timeout expires. */
   void awaitStart() {
     for (int waited = 0; waited < PATIENCE_SECONDS; waited += STATUS_SECONDS_MAX) {
       try {
@@ -188,9 +187,9 @@ final class ProcessReplica implements Replica {
   }
 
   /**
-   * Fails if the process ended without having been told to.
+   * Checks that the process has not exited unexpectedly.
    *
-   * @throws IllegalStateException with the last lines that it printed
+   * @throws ContenderFailure if it has; the message includes its last lines of output
    */
   @Override
   public void check() {
@@ -213,7 +212,7 @@ final class ProcessReplica implements Replica {
             .formatted(name, process.exitValue(), log, lines));
   }
 
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   @Override
   public CompletableFuture<Void> abort() {
     endWanted = true;
@@ -222,14 +221,14 @@ final class ProcessReplica implements Replica {
     return ended;
   }
 
-  /** SIGSTOP: it keeps its connections and says nothing. */
+  /** Sends SIGSTOP. The connections stay open but silent. */
   @Override
   public void pause() {
     paused = true;
     signal("-STOP");
   }
 
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   @Override
   public void resume() {
     if (paused) {

@@ -21,12 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Our own backends, configured and reached as users do it. */
+/** A Quorate backend, configured and accessed through the public API. */
 final class QuorateContender implements Contender {
-  /** Shorter than a take-over takes anyway. */
+  /** Shorter than a takeover, so the lease does not delay failover. */
   private static final String S3_LEASE = "2 s";
 
-  /** What is made anew for each run. */
+  /** The settings that differ for each run. */
   private static final List<String> OF_A_RUN =
       List.of(
           "quorate.group",
@@ -42,9 +42,9 @@ final class QuorateContender implements Contender {
   }
 
   /**
-   * Reads the configuration that the replicas would have.
+   * Validates the configuration that the replicas would use.
    *
-   * @throws io.quorate.node.config.ConfigurationException they would refuse it
+   * @throws io.quorate.node.config.ConfigurationException if it is invalid
    */
   void check(CompareOptions options) {
     List<Integer> ports = IntStream.rangeClosed(1, options.replicas()).boxed().toList();
@@ -154,7 +154,7 @@ final class QuorateContender implements Contender {
   }
 
   private static String section(GroupSetup.Store store, String url) {
-    // No cost governor: what a PUT costs is what the comparison finds out.
+    // Disable the PUT rate limit, because the comparison measures the cost of PUTs.
     return """
     quorate.s3 {
       bucket = "%s"

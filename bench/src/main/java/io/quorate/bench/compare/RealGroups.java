@@ -2,7 +2,7 @@
 
 package io.quorate.bench.compare;
 
-/** Contenders as they are, on this machine. */
+/** Starts real replica groups on this machine. */
 final class RealGroups implements Comparison.Groups {
   @Override
   public ContenderGroup start(String contender, CompareOptions options) {

@@ -5,30 +5,30 @@ package io.quorate.bench.compare;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/** One replica under test, in this process or another. Safe for several threads. */
+/** One replica under test, in this process or another. Thread-safe. */
 public interface Replica {
 
-  /** What it says of itself, now. */
+  /** Returns the replica's current status. */
   Status status();
 
   /**
-   * Its answer to {@link CounterMachine#diary()}, from what it has applied; whether that is
-   * everything is the caller's question.
+   * Runs the {@link CounterMachine#diary()} query on the local state. The caller must ensure that
+   * the replica has caught up.
    */
   byte[] diary();
 
   /**
-   * Ends it as abruptly as can be done from where it is, without a word to anybody.
+   * Stops the replica as abruptly as possible, without notifying its peers.
    *
-   * @return completes, in whatever way, when its files may be removed; what is left of it may still
-   *     be at work until then
+   * @return a future that completes, normally or not, when the replica's files can be deleted;
+   *     parts of the replica may run until then
    */
   CompletableFuture<Void> abort();
 
   /**
-   * Keeps it from doing anything, while others still take it for alive.
+   * Pauses the replica without closing its connections.
    *
-   * @throws UnsupportedOperationException it has no process of its own
+   * @throws UnsupportedOperationException if it does not run in a separate process
    */
   default void pause() {
     throw new UnsupportedOperationException("only a process of its own can be paused");
@@ -38,9 +38,9 @@ public interface Replica {
   default void resume() {}
 
   /**
-   * Keeps its disk from making progress: no write of its log ends, and none fails.
+   * Makes log writes hang without failing.
    *
-   * @throws UnsupportedOperationException nothing fits between it and its disk
+   * @throws UnsupportedOperationException if the replica's disk access cannot be intercepted
    */
   default void stallDisk() {
     throw new UnsupportedOperationException("only a replica of ours can have its disk stalled");
@@ -50,9 +50,9 @@ public interface Replica {
   default void freeDisk() {}
 
   /**
-   * Does nothing while all is well.
+   * Checks that the replica is still running.
    *
-   * @throws IllegalStateException it ended without having been told to; says what is known
+   * @throws ContenderFailure if it exited unexpectedly
    */
   default void check() {}
 
@@ -62,15 +62,13 @@ public interface Replica {
   }
 
   /**
-   * A replica's own view.
+   * The status that a replica reports.
    *
-   * @param leads whether it takes itself for the leader
-   * @param epoch the highest one that it knows, by which leaders are told apart; 0 if it does not
-   *     tell
-   * @param applied position in its log up to which its state machine has applied, in whatever unit
-   *     the contender counts; comparable among the replicas of a group
-   * @param counters counts since its start, by the names of {@code docs/metrics.md}; a contender
-   *     that counts nothing has none
+   * @param leads whether it considers itself the leader
+   * @param epoch its highest known epoch, which distinguishes leaders, or 0 if not reported
+   * @param applied its applied log position, in a contender-specific unit that is comparable within
+   *     the group
+   * @param counters its counters since startup, named as in {@code docs/metrics.md}; may be empty
    */
   record Status(boolean leads, long epoch, long applied, SortedMap<String, Long> counters) {}
 }

@@ -26,13 +26,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group with its real parts on free ports of this machine, its files in a new temporary folder,
- * and a client that reaches it over the network.
+ * A real replica group on free local ports, with a temporary data directory and a network client.
  */
 final class ReplicaGroup implements ContenderGroup {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Three processes at once on a busy machine need long until they have read their classes. */
+  /** Generous, because class loading is slow when three JVMs start at once on a busy machine. */
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private static final Faults ALL_THROTTLED = new Faults(1, 1, 0, 0, 0, 0, 1, 0);
@@ -44,15 +43,15 @@ final class ReplicaGroup implements ContenderGroup {
   private final Contender contender;
   private final Waiting waiting;
 
-  /** Those that run, by member, from 1. */
+  /** The running replicas by member number, counting from 1. */
   private final SortedMap<Integer, Replica> replicas = new ConcurrentSkipListMap<>();
 
   private final Target target;
 
-  /** Of those that were aborted. */
+  /** The shutdown futures of the aborted replicas. */
   private final List<CompletableFuture<Void>> ends = new CopyOnWriteArrayList<>();
 
-  /** Of those that were aborted. */
+  /** The CPU time of the aborted replicas. */
   private long killedCpuNanos;
 
   private final SortedMap<String, Long> countedByTheDead = new TreeMap<>();
@@ -77,7 +76,8 @@ final class ReplicaGroup implements ContenderGroup {
             node,
             isHere() ? contender.start(setup, node) : ProcessReplica.start(setup, node, logs));
       }
-      // A client that misses a replica goes where the others reach it: through a wire that is cut.
+      // Wait for startup. A client that cannot reach a replica would switch to its proxy address,
+      // which a partition later cuts.
       for (Replica replica : replicas.values()) {
         if (setup.isWired() && replica instanceof ProcessReplica process) {
           process.awaitStart();
@@ -90,7 +90,7 @@ final class ReplicaGroup implements ContenderGroup {
     }
   }
 
-  /** Starts the replicas; they need not have a leader yet. */
+  /** Starts the replicas without waiting for a leader. */
   static ContenderGroup start(String name, CompareOptions options) {
     try {
       Contender contender = Contenders.named(name);
@@ -234,7 +234,7 @@ final class ReplicaGroup implements ContenderGroup {
     }
   }
 
-  /** The member that leads by its own account; 0 if none does. */
+  /** Returns the number of a member that considers itself the leader, or 0 if there is none. */
   private int leader() {
     for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
       if (each.getValue().status().leads()) {
@@ -313,7 +313,7 @@ final class ReplicaGroup implements ContenderGroup {
   @Override
   public boolean statesAgree() {
     for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
-      // What every replica has applied includes what the leader has applied now.
+      // Wait until every replica has applied at least what the leader has applied now.
       waiting.untilApplied(
           "n" + each.getKey(),
           () -> each.getValue().status().applied(),
@@ -344,7 +344,7 @@ final class ReplicaGroup implements ContenderGroup {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // Their processes or threads go with this one; only their files may stay.
+      // Their processes or threads end with this process. At worst, files are left behind.
     }
   }
 

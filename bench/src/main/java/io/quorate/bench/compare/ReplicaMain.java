@@ -13,9 +13,9 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * One replica as a process of its own. It answers questions of the process that started it, one a
- * line, and ends with it: {@code 7 status} is answered {@code answer 7 {…}}. Answers take the error
- * stream and all else the standard output, where the JVM writes its logs at any moment.
+ * The entry point of a replica process. It serves one request per line from its parent, and exits
+ * with it. For example, {@code 7 status} gets the response {@code answer 7 {…}}. Responses use
+ * standard error. Everything else uses standard output, where the JVM may log at any time.
  */
 public final class ReplicaMain {
   static final String ANSWER = "answer ";
@@ -50,10 +50,10 @@ public final class ReplicaMain {
       status = 0;
     } catch (IOException | RuntimeException e) {
       e.printStackTrace(System.err);
-      // The end of what it printed is what people are shown.
+      // Print the reason last, because the user sees only the end of the output.
       System.err.println("it cannot go on: " + e.getMessage());
     } finally {
-      // Like a crash: nobody is told, and threads of libraries are not waited for.
+      // Exit as in a crash, without notifying peers or waiting for library threads.
       Runtime.getRuntime().halt(status);
     }
   }

@@ -5,8 +5,8 @@ package io.quorate.bench.compare;
 /**
  * One run of one contender.
  *
- * @param point of a sweep at which it ran, such as {@code 64}; empty without a sweep
- * @param options as they were at this point
- * @param measured what it showed
+ * @param point the sweep point, such as {@code 64}, or empty if there is no sweep
+ * @param options the options at this point
+ * @param measured the results
  */
 public record Run(String point, CompareOptions options, Measured measured) {}

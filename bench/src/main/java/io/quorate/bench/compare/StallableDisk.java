@@ -18,20 +18,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that can be made to hang: the storage engine behind it is the real one, but while the
- * stall lasts no write of the log ends, and nothing fails either. Reads go on, as they do from the
- * cache of the operating system. Any thread.
+ * Wraps a real storage engine to simulate a hung disk. During a stall, log writes block without
+ * failing. Reads continue, as they would from the page cache. Thread-safe.
  */
 final class StallableDisk {
   private final Object turn = new Object();
   private volatile boolean stalled;
 
-  /** From now on no write ends. */
+  /** Blocks all writes. */
   void stall() {
     stalled = true;
   }
 
-  /** Lets those through that wait, and whoever comes. */
+  /** Ends the stall and releases the blocked writes. */
   void goOn() {
     synchronized (turn) {
       stalled = false;
@@ -49,7 +48,7 @@ final class StallableDisk {
         try {
           turn.wait();
         } catch (InterruptedException e) {
-          // A disk that hangs does not heed it either.
+          // I/O on a hung disk is uninterruptible too.
           interrupted = true;
         }
       }
@@ -59,7 +58,7 @@ final class StallableDisk {
     }
   }
 
-  /** The engine, as seen over this disk. */
+  /** Wraps an engine so that stalls affect it. */
   StorageEngine under(StorageEngine engine) {
     return new Engine(engine);
   }
@@ -129,7 +128,7 @@ final class StallableDisk {
       return real.recover(snapshot, tailBytesMax);
     }
 
-    /** A write that is under way when the disk hangs ends only afterwards. */
+    /** Also waits after writing, so that a stall blocks a write that is already in progress. */
     @Override
     public void write(List<DurableWrite> writes) {
       await();

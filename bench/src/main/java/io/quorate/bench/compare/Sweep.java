@@ -11,50 +11,50 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * The same comparison at several points, which differ in one option.
+ * A comparison repeated for several values of one option.
  *
- * @param option the option that differs; empty: there is one point only
- * @param points in the order in which they run
+ * @param option the option that varies, or empty if there is only one point
+ * @param points the points in execution order
  */
 public record Sweep(String option, List<Point> points) {
-  /** Key that {@code linger} stands for. */
+  /** The configuration key for the {@code linger} option. */
   public static final String LINGER_KEY = "quorate.s3.linger";
 
   /**
-   * One of the points.
+   * One point of a sweep.
    *
-   * @param label value of the option, as it was written; empty without a sweep
-   * @param options of the comparison at this point
+   * @param label the option's value as the user wrote it, or empty if there is no sweep
+   * @param options the comparison's options at this point
    */
   public record Point(String label, CompareOptions options) {}
 
-  /** What can be swept, and how a value becomes options. */
+  /** Applies a value of the swept option to the base options. */
   private interface Change {
     CompareOptions of(CompareOptions base, String value);
   }
 
-  /** Keeps a copy. */
+  /** Copies the list. */
   public Sweep {
     points = List.copyOf(points);
   }
 
-  /** No sweep: one point. */
+  /** Returns a single point with no swept option. */
   public static Sweep none(CompareOptions options) {
     return new Sweep("", List.of(new Point("", options)));
   }
 
-  /** Whether there is anything to sweep. */
+  /** Returns true if no option is swept. */
   public boolean isNone() {
     return option.isEmpty();
   }
 
   /**
-   * Reads what the user wrote.
+   * Parses the argument of {@code --sweep}.
    *
-   * @param text such as {@code clients=1,16,64}
-   * @param base options of the comparison but for the one that is swept
-   * @param bytes reads a size such as {@code 4KiB}
-   * @throws IllegalArgumentException what is wrong, in the words of the command line
+   * @param text the argument, such as {@code clients=1,16,64}
+   * @param base the values of all other options
+   * @param bytes parses a size such as {@code 4KiB}
+   * @throws IllegalArgumentException if the argument is invalid
    */
   public static Sweep parse(String text, CompareOptions base, ToLongFunction<String> bytes) {
     int equals = text.indexOf('=');
@@ -96,7 +96,7 @@ public record Sweep(String option, List<Point> points) {
     return new Sweep(option, points);
   }
 
-  /** Runs point after point; each with its contenders in turns. */
+  /** Runs the comparison at each point in order. */
   public List<Run> run(Comparison.Progress progress) throws InterruptedException {
     List<Run> runs = new ArrayList<>();
     for (Point point : points) {
@@ -108,7 +108,7 @@ public record Sweep(String option, List<Point> points) {
     return runs;
   }
 
-  /** How many runs there will be in all. */
+  /** Returns the total number of runs. */
   public int runs() {
     return points.stream()
         .mapToInt(point -> point.options.repeat() * point.options.backends().size())
@@ -133,7 +133,7 @@ public record Sweep(String option, List<Point> points) {
     }
   }
 
-  /** The same options but for those that are given: 0 or empty leaves one as it is. */
+  /** Returns a copy with the given values. Zero or an empty string leaves an option unchanged. */
   private static CompareOptions with(
       CompareOptions base, int clients, int replicas, int payloadBytes, String linger) {
     TreeMap<String, String> settings = new TreeMap<>(base.settings());

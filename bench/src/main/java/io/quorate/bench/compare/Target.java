@@ -5,32 +5,30 @@ package io.quorate.bench.compare;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the load is put on: the network client of a contender, ours or not. All contenders apply
- * {@link CounterMachine} to the same commands and queries, so that the same check fits all of them.
+ * The network client through which a contender receives the load. All contenders run {@link
+ * CounterMachine} with the same commands and queries, so one check applies to all.
  *
- * <p>Safe for use by several threads. A future ends with the state machine's answer, or with a
- * {@link io.quorate.api.error.ConsensusException} whose outcome says what became of the call; any
- * other failure counts as indeterminate.
+ * <p>Implementations are thread-safe. A future completes with the state machine's result, or fails
+ * with a {@link io.quorate.api.error.ConsensusException} that gives the call's outcome. Any other
+ * failure counts as indeterminate.
  */
 public interface Target extends AutoCloseable {
 
-  /** Gets ready for the calls of clients 0 to {@code clients - 1}; blocks until it is. */
+  /** Blocks until the target is ready for calls from clients 0 to {@code clients - 1}. */
   default void open(int clients) {}
 
-  /**
-   * Replicates a command once: whoever cannot tell whether it was applied does not send it again.
-   */
+  /** Replicates a command at most once. It must not be resent if that could apply it twice. */
   CompletableFuture<byte[]> write(int client, byte[] command);
 
-  /** Asks the state machine, at the consistency that the comparison asks for. */
+  /** Runs a query at the comparison's consistency level. */
   default CompletableFuture<byte[]> read(byte[] query) {
     return readLinearizable(query);
   }
 
-  /** Asks the state machine for what every acknowledged command has done. */
+  /** Runs a query that reflects every acknowledged command. */
   CompletableFuture<byte[]> readLinearizable(byte[] query);
 
-  /** Fails what is outstanding and frees resources. */
+  /** Fails outstanding calls and releases resources. */
   @Override
   void close();
 }

@@ -5,18 +5,17 @@ package io.quorate.bench.compare;
 import java.util.List;
 
 /**
- * How a run went, in equal intervals of the measured time. The last interval is a whole one: what
- * came after it is not in here.
+ * The throughput of a run in equal intervals. A final partial interval is omitted.
  *
  * @param intervalNanos length of an interval
- * @param answers calls answered in each
- * @param faultNanos when the fault struck, since the beginning; -1: there was none
+ * @param answers number of calls completed in each interval
+ * @param faultNanos time of the fault since the start, or -1 if there was none
  */
 public record Timeline(long intervalNanos, List<Long> answers, long faultNanos) {
-  /** Of a run of which nothing of the kind is known. */
+  /** An empty timeline. */
   public static final Timeline NONE = new Timeline(AnswerClock.INTERVAL_NANOS, List.of(), -1);
 
-  /** Keeps a copy. */
+  /** Copies the list. */
   public Timeline {
     answers = List.copyOf(answers);
   }

@@ -7,10 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits for a contender, and ends with a {@link ContenderFailure} if that takes too long.
+ * Waits for a contender, and throws {@link ContenderFailure} on timeout.
  *
- * @param contender its name
- * @param check throws if there is no use in waiting on
+ * @param contender the contender's name
+ * @param check throws to abort the wait
  * @param nanos the clock
  */
 record Waiting(String contender, Runnable check, LongSupplier nanos) {
@@ -33,9 +33,10 @@ record Waiting(String contender, Runnable check, LongSupplier nanos) {
   }
 
   /**
-   * For as long as a replica gets on: large commands on busy cores can leave it minutes behind.
+   * Waits for a replica to catch up, as long as it makes progress. Large commands on busy cores can
+   * leave it minutes behind.
    *
-   * @param standstillNanosMax how long it may apply nothing
+   * @param standstillNanosMax the maximum time without progress
    */
   void untilApplied(String replica, LongSupplier applied, long goal, long standstillNanosMax) {
     for (long at = applied.getAsLong(); at < goal; at = applied.getAsLong()) {

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real network, on which a replica keeps to the addresses of its configuration: the doors of
- * {@link Links}. Replicas of S3 would otherwise find each other's own ports in the bucket, and talk
- * on past a wire that is cut.
+ * A network that makes replicas use only their configured addresses, which are the proxies in
+ * {@link Links}. S3 replicas would otherwise discover each other's real ports in the bucket and
+ * bypass a partition.
  */
 record WiredNetwork(Network real) implements Network {
 

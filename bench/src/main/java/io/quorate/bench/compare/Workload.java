@@ -18,11 +18,11 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many clients, each with at most one call outstanding. In a closed loop each makes the next call
- * when the last one is answered. At a given rate calls have their times: a client that is free in
- * time calls then, one that is late calls at once, and the wait counts as latency, so that slow
- * moments are not left out for want of calls. What the calls were, when they began and how they
- * ended is kept for the check afterwards: of all calls, or of those on some of the keys.
+ * The load generator. Each client has at most one call outstanding. In a closed loop, it sends the
+ * next call when the previous one completes. At a fixed rate, each call has a scheduled time. A
+ * late call is sent immediately and its delay counts as latency, which avoids coordinated omission.
+ *
+ * <p>Calls, times and outcomes are recorded for the history check, for all keys or a sample.
  */
 final class Workload {
   private final CompareOptions options;
@@ -71,7 +71,7 @@ final class Workload {
     }
   }
 
-  /** From now on latencies count. */
+  /** Starts or stops recording latencies. */
   void measure(boolean on) {
     if (on) {
       clock.begin(System.nanoTime());
@@ -79,7 +79,7 @@ final class Workload {
     measuring = on;
   }
 
-  /** From now on the longest time without any answer counts. */
+  /** Starts tracking the longest time without a response. */
   void watchGap() {
     long now = System.nanoTime();
     clock.fault(now);
@@ -89,16 +89,21 @@ final class Workload {
     answeredAtFault = answered.sum();
   }
 
-  /** Whether a gap is watched in which nothing but what was on its way has been answered. */
+  /**
+   * Returns true if no more calls have completed since the fault than could have been in flight.
+   */
   boolean unanswered() {
     return gapWatched && answered.sum() <= answeredAtFault + options.clients();
   }
 
-  /** Ends the loop: every client's last call is waited for; those without an answer stay open. */
+  /**
+   * Stops the load and waits for each client's last call. Unanswered calls stay open in the
+   * history.
+   */
   void stop() throws InterruptedException {
     stopping = true;
     if (!ended.await(60, TimeUnit.SECONDS)) {
-      // Their calls are indeterminate: the history says so, and the check goes on with that.
+      // The history check treats the remaining calls as indeterminate.
       noteAnswer(System.nanoTime());
     }
     ScheduledExecutorService calls = timer;
@@ -115,7 +120,7 @@ final class Workload {
     return measured.sum();
   }
 
-  /** Answers by the time at which they came, up to now. */
+  /** Returns the responses per interval so far. */
   Timeline timeline() {
     return clock.until(System.nanoTime());
   }
@@ -143,7 +148,7 @@ final class Workload {
     }
   }
 
-  /** One client, and the diary of its calls. Calls of one client never overlap. */
+  /** One client and its call log. Its calls never overlap. */
   final class Client {
     private final int id;
     private final SplittableRandom random;
@@ -182,7 +187,7 @@ final class Workload {
         call(due);
         return;
       }
-      // Whoever waits for its time learns then that the load has ended.
+      // If the load stops in the meantime, the client notices when this call is due.
       var unused = calls.schedule(() -> dueNow(due), wait, TimeUnit.NANOSECONDS);
     }
 

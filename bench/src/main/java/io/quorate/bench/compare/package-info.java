@@ -1,12 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The side-by-side comparison: the same workload and the same fault for every backend,
- * through the public client, with the history checked.
+ * Internal: The side-by-side comparison. Every backend gets the same workload and fault through the
+ * public client, and its history is checked.
  *
  * <p>Starting points: {@link io.quorate.bench.compare.Comparison} runs it, {@link
- * io.quorate.bench.compare.Workload} is what the clients do, {@link
- * io.quorate.bench.compare.HistoryCheck} decides whether a fast run counts at all.
+ * io.quorate.bench.compare.Workload} generates the load, and {@link
+ * io.quorate.bench.compare.HistoryCheck} checks that a run is valid.
  */
 @NullMarked
 package io.quorate.bench.compare;

@@ -5,16 +5,16 @@ package io.quorate.bench.idle;
 import java.util.Locale;
 
 /**
- * What a process with idle groups costs.
+ * The resource usage of a process with idle groups.
  *
- * @param residentMiB memory in use, after a collection of garbage ({@code VmRSS})
- * @param residentBeforeMiB the same as the starts left it, before any such order
- * @param anonymousMiB the part that no file backs ({@code RssAnon})
- * @param heapUsedMiB Java objects that survive a collection
- * @param heapCommittedMiB what the JVM holds for objects
- * @param cpuPercent of one processor, while nothing is asked
- * @param messagesPerSecond of all replicas, while nothing is asked
- * @param startMillis until all groups had applied a command
+ * @param residentMiB resident memory after a garbage collection ({@code VmRSS})
+ * @param residentBeforeMiB resident memory after startup, before any explicit collection
+ * @param anonymousMiB resident memory that is not file-backed ({@code RssAnon})
+ * @param heapUsedMiB live heap after a collection
+ * @param heapCommittedMiB committed heap
+ * @param cpuPercent idle CPU usage, as a percentage of one processor
+ * @param messagesPerSecond idle message rate of all replicas together
+ * @param startMillis time until every group had applied a command
  */
 public record IdleFigures(
     String backend,

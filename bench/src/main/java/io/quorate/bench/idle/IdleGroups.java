@@ -26,25 +26,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Starts many groups in this process as a user would, lets each apply one command, and tells what
- * they cost while nothing is asked of them. All replicas of a group are here, behind as many ports
- * as a group has replicas.
+ * Measures the resource usage of idle groups. Starts many groups through the public API and applies
+ * one command in each. All replicas run in this process, and the groups share one port per member.
  *
  * <pre>
  * java -cp 'cli/target/quorate/lib/*' io.quorate.bench.idle.IdleGroups FOLDER raft 100 1 [KEY=VALUE …]
  * </pre>
  *
- * <p>Arguments: a folder for the files, empty or not there; the backend; how many groups; how many
- * replicas each has; settings that win over the defaults, such as {@code raft.rest=2s}. The result
- * is one line of JSON on standard output. Every group needs some tens of open files.
+ * <p>The arguments are an empty or missing data directory, the backend, the number of groups, the
+ * replicas per group, and optional settings such as {@code raft.rest=2s}. The result is one line of
+ * JSON on standard output. Each group needs a few dozen open files.
  */
 public final class IdleGroups {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(180);
   private static final long QUIET_MILLIS = 1_000;
   private static final int QUIET_LOOKS_MAX = 60;
-  // What is left belongs to others.
+  // Leave this much disk space for other programs.
   private static final long FREE_BYTES_MIN = 4L << 30;
-  // Longer than threads stay that have nothing to do.
+  // Longer than the keep-alive time of idle threads.
   private static final int SETTLED_LOOKS = 12;
   private static final long IDLE_MILLIS =
       TimeUnit.SECONDS.toMillis(Integer.getInteger("quorate.idle.seconds", 10));
@@ -54,7 +53,7 @@ public final class IdleGroups {
 
   private IdleGroups() {}
 
-  /** Measures as the arguments say; ends the process. */
+  /** Runs the measurement and exits. */
   public static void main(String[] arguments) {
     int status = 1;
     try {
@@ -82,7 +81,7 @@ public final class IdleGroups {
       e.printStackTrace(System.err);
     } finally {
       System.out.flush();
-      Runtime.getRuntime().halt(status); // an orderly end of thousands of replicas takes minutes
+      Runtime.getRuntime().halt(status); // a clean shutdown of thousands of replicas takes minutes
     }
   }
 
@@ -111,7 +110,7 @@ public final class IdleGroups {
     double seconds = (System.nanoTime() - from) / 1e9;
     cpu = Costs.processCpuNanos() - cpu;
     messages = idle.messagesSent() - messages;
-    System.gc(); // what the heartbeats of the interval left behind
+    System.gc(); // collect the garbage from heartbeats
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     return new IdleFigures(
         backend,
@@ -158,7 +157,7 @@ public final class IdleGroups {
     groups.add(nodes);
   }
 
-  /** One command in each group, by a session that stays open. */
+  /** Submits one command to each group and leaves the session open. */
   private void useAll() {
     for (List<QuorateNode> nodes : groups) {
       await("a group has no leader", () -> nodes.stream().anyMatch(IdleGroups::leads));
@@ -176,7 +175,7 @@ public final class IdleGroups {
   private boolean allApplied() {
     for (List<QuorateNode> nodes : groups) {
       for (QuorateNode node : nodes) {
-        if (node.status().appliedIndex() < 2) { // the opening of the session is the first
+        if (node.status().appliedIndex() < 2) { // opening the session takes index 1
           return false;
         }
       }
@@ -195,9 +194,7 @@ public final class IdleGroups {
     return sum;
   }
 
-  /**
-   * Until so many seconds used as much CPU time as the one before, and as many threads are there.
-   */
+  /** Waits until CPU usage and thread count have been stable for {@code looks} seconds. */
   private static void awaitQuiet(int looks) {
     long last = Long.MAX_VALUE;
     int threads = 0;

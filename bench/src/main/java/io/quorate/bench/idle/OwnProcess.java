@@ -8,18 +8,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** What Linux tells of this process; elsewhere every question ends in an {@link IOException}. */
+/**
+ * Reads this process's statistics on Linux. On other systems, every method throws {@link
+ * UncheckedIOException}.
+ */
 final class OwnProcess {
   private static final Path PROC = Path.of("/proc/self");
 
   private OwnProcess() {}
 
-  /** Bytes of memory that are in use by this process right now: {@code VmRSS}. */
+  /** Returns the resident memory in bytes ({@code VmRSS}). */
   static long residentBytes() {
     return kibibytes("VmRSS:") << 10;
   }
 
-  /** Those of them that are backed by no file: {@code RssAnon}. */
+  /** Returns the resident bytes that are not file-backed ({@code RssAnon}). */
   static long anonymousBytes() {
     return kibibytes("RssAnon:") << 10;
   }

@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What replicas cost that have nothing to do: memory, threads, files and CPU time of many
- * groups in one process. {@code docs/performance.md}, "Idle groups", has what was measured.
+ * Internal: Measures the memory, threads, files and CPU time of many idle groups in one process.
+ * The results are in {@code docs/performance.md}, "Idle groups".
  *
- * <p>Starting point: {@link io.quorate.bench.idle.IdleGroups}, a program of its own.
+ * <p>Starting point: {@link io.quorate.bench.idle.IdleGroups}, a standalone program.
  */
 @NullMarked
 package io.quorate.bench.idle;

@@ -23,13 +23,12 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * What does a committed command of 256 bytes cost every replica, from entry to answer, with a state
- * machine that does nothing?
+ * Measures the cost of applying a committed 256-byte command, from entry to response, with a
+ * trivial state machine. Results are per command.
  *
- * <p>Per command: the session table's part, one read of 288 bytes (CRC32C), one copy of 256.
- * Allocated: the copy (272 bytes) and the result (24). Entries hold 256 commands; making them is
- * not timed, but its digests count as about 5 bytes allocated per command. All figures are per
- * command.
+ * <p>Each command needs a session table update, a CRC32C over 288 bytes and a 256-byte copy. It
+ * allocates the copy (272 bytes) and the result (24). Entries hold 256 commands. Building them is
+ * not timed, but their digests add about 5 allocated bytes per command.
  */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ApplierBenchmark extends ComponentBenchmark {
@@ -37,7 +36,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
   private static final int COMMANDS = 256;
   private static final int OPENED_AT_ONCE = 1024;
 
-  /** Open sessions, used in turn, in an order that no cache foresees. */
+  /** Number of open sessions. They are used in shuffled order to defeat prefetching. */
   @Param({"1", "1000", "100000"})
   public int sessions = 1;
 
@@ -97,7 +96,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
         applier.appliedHash());
   }
 
-  /** Makes the next entries, in the arrays of the last ones: the applier keeps none. */
+  /** Builds the next entries. Reuses the arrays, because the applier does not retain them. */
   @Setup(Level.Invocation)
   public void sealNext() {
     long slot = applier.appliedSlot() + 1;
@@ -120,7 +119,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
     }
   }
 
-  /** Applying entries and answering every command. */
+  /** Applies the entries and responds to every command. */
   @Benchmark
   @OperationsPerInvocation(ENTRIES * COMMANDS)
   public long apply() {

@@ -9,7 +9,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 
-/** The commands of all benchmarks: 256 bytes, in a session, each acknowledging all before it. */
+/** Builds the benchmarks' 256-byte session commands. Each acknowledges all earlier ones. */
 final class Commands {
   /** Bytes of one command. */
   static final int BYTES = 256;
@@ -23,7 +23,7 @@ final class Commands {
 
   private Commands() {}
 
-  /** A command's bytes. */
+  /** Returns the payload of a command. */
   static byte[] payload() {
     byte[] payload = new byte[BYTES];
     for (int i = 0; i < BYTES; i++) {
@@ -32,7 +32,7 @@ final class Commands {
     return payload;
   }
 
-  /** A slab of {@code count} commands of session 1 with room for a header: not sealed yet. */
+  /** Returns an unsealed frame with {@code count} commands of session 1 and space for a header. */
   static byte[] frame(int count, long firstSequence) {
     byte[] payload = payload();
     Slab.Writer slab = new Slab.Writer(count * RECORD_BYTES);
@@ -43,7 +43,7 @@ final class Commands {
     return slab.frame();
   }
 
-  /** Turns the command at {@code ordinal} of an unsealed frame into another one. */
+  /** Sets the session and sequence number of one command in an unsealed frame. */
   static void renumber(byte[] frame, int ordinal, long session, long sequence) {
     int record = Entry.HEADER_BYTES + ordinal * RECORD_BYTES;
     Bytes.putLong(frame, record + SESSION_AT, session);
@@ -51,7 +51,10 @@ final class Commands {
     Bytes.putLong(frame, record + ACKNOWLEDGED_AT, sequence);
   }
 
-  /** A log of {@code entries} entries with {@code commands} commands each, from slot 1, epoch 1. */
+  /**
+   * Returns a log of {@code entries} entries with {@code commands} commands each, from slot 1 in
+   * epoch 1.
+   */
   static Entry[] chain(int entries, int commands) {
     Entry[] chain = new Entry[entries];
     ChainHash parent = ChainHash.ROOT;

@@ -22,14 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Three cores on one thread. Messages arrive at once and in order, disks are durable at once, an
- * object store answers at once and keeps only the last objects, state machines apply at once; time
- * stands still unless a leader is needed.
+ * Three protocol cores on one thread. Message delivery, disk writes, object store requests and
+ * apply are all instantaneous, and messages stay in order. The store keeps only recent objects.
+ * Time advances only to elect a leader.
  */
 final class CoreGroup {
   private static final int ELECTION_TURNS_MAX = 1000;
 
-  /** More than are read again while nobody lags. */
+  /** Number of retained objects, which is enough as long as no replica lags. */
   private static final int OBJECTS_MAX = 64;
 
   private record Delivery(int to, Event event) {}
@@ -75,24 +75,21 @@ final class CoreGroup {
     drain();
   }
 
-  /** The leader's core. */
   ReplicaCore leader() {
     return cores.get(leader);
   }
 
-  /** Members that follow. */
   List<NodeId> followers() {
     List<NodeId> followers = new ArrayList<>(Backends.MEMBERS);
     followers.remove(leader);
     return followers;
   }
 
-  /** The present time. */
   Now now() {
     return now;
   }
 
-  /** Proposes a batch and carries out everything that follows; returns the leader's commit slot. */
+  /** Proposes a batch, processes all resulting events and returns the leader's commit slot. */
   long commit(Proposal proposal) {
     long before = commitOf(leader);
     step(leader, new Event.Submitted(proposal));
@@ -116,7 +113,7 @@ final class CoreGroup {
     }
   }
 
-  /** What one core decides becomes events of its own or of the others. */
+  /** Turns the outputs of one core into inputs for itself and its peers. */
   private final class Wire extends WritePathEffects {
     private final int self;
     private long committed;
@@ -172,7 +169,7 @@ final class CoreGroup {
     }
   }
 
-  /** Or a long measurement would fill the heap. */
+  /** Deletes the oldest object, so that a long run does not fill the heap. */
   private void forgetOldest() {
     if (created.size() > OBJECTS_MAX) {
       objects.submit(new ObjectRequest.Delete(created.remove()), 0, result -> {});

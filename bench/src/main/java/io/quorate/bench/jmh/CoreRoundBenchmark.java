@@ -12,14 +12,14 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * What does a protocol cost by itself: one batch through the cores of three replicas, from the
- * leader's proposal to everybody's acknowledgement, without threads, codec, network or disk?
+ * Measures the protocol alone: one batch through three cores, from proposal to the last
+ * acknowledgement, without threads, codec, network or disk. Results are per batch.
  *
- * <p>Raft, per batch: one seal (SHA-256 and CRC32C over the slab), 2 Append and 2 AppendOk, 3
- * writes, 10 steps or so. Allocated: the entry's bytes once, and some 3.5 KB of messages, events
- * and digests whatever the batch holds. VSR, per batch: the same seal, 2 Prepare and 2 PrepareOk, 3
- * writes. Paxos: the same with Accept and Accepted. S3: the same seal, one object created (and its
- * MD5, which stores compute), 2 pushes. All figures are per batch.
+ * <p>Every protocol seals the batch once (SHA-256 and CRC32C over the slab). Raft needs 2 Append
+ * and 2 AppendOk messages, 3 writes and about 10 steps. It allocates the entry once, plus about 3.5
+ * KB of messages, events and digests regardless of batch size. VSR needs 2 Prepare and 2 PrepareOk
+ * messages and 3 writes, and Paxos does the same with Accept and Accepted. S3 creates one object,
+ * whose MD5 the store computes, and sends 2 pushes.
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CoreRoundBenchmark extends ComponentBenchmark {
@@ -42,7 +42,7 @@ public class CoreRoundBenchmark extends ComponentBenchmark {
     group = new CoreGroup(chosen);
   }
 
-  /** One batch from proposal to commit. */
+  /** Proposes and commits one batch. */
   @Benchmark
   public long round() {
     return Objects.requireNonNull(group).commit(proposal);

@@ -10,7 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The least a state machine can do: counts its commands and answers with the count, 8 bytes. */
+/** A minimal state machine that counts commands and returns the count as 8 bytes. */
 final class CountingMachine implements StateMachine {
   private long count;
 

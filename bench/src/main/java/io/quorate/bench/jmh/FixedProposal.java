@@ -7,9 +7,9 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Proposal;
 
-/** A batch whose commands are there already: sealing it copies and hashes them, nothing else. */
+/** A prebuilt batch. Sealing it only copies and hashes its commands. */
 record FixedProposal(byte[] frame, int count) implements Proposal {
-  /** A batch of {@code count} commands. */
+  /** Returns a batch of {@code count} commands. */
   static FixedProposal of(int count) {
     return new FixedProposal(Commands.frame(count, 1), count);
   }

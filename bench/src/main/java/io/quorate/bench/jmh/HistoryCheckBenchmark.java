@@ -13,22 +13,21 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * How long does it take to decide that a run of the simulator or of the comparison was
- * linearizable?
+ * Measures the linearizability check that the simulator and the comparison use. Results are per
+ * history of 10,000 operations.
  *
- * <p>The indexes that answers carry serve as hints in which order to try; without them ({@code -p
- * indexed=false}) the search grows with the number of calls that overlap on one key. Allocated:
- * about 1 KB for each operation. All figures are per history of 10,000 operations.
+ * <p>The indexes in responses guide the search. Without them ({@code -p indexed=false}), the search
+ * grows with the number of concurrent calls on a key. The check allocates about 1 KB per operation.
  */
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 public class HistoryCheckBenchmark extends ComponentBenchmark {
   private static final int OPERATIONS = 10_000;
 
-  /** Keys, used evenly. */
+  /** Number of keys, chosen uniformly. */
   @Param({"10", "1000"})
   public int keys = 10;
 
-  /** Clients, all busy all the time. */
+  /** Number of clients, each in a closed loop. */
   @Param({"16", "64"})
   public int clients = 16;
 
@@ -38,13 +37,13 @@ public class HistoryCheckBenchmark extends ComponentBenchmark {
 
   private History history = new History();
 
-  /** Makes the history. */
+  /** Generates the history. */
   @Setup
   public void make() {
     history = LegalHistory.of(OPERATIONS, keys, clients, indexed);
   }
 
-  /** Finds an order that explains all answers. */
+  /** Searches for a linearization. */
   @Benchmark
   public Verdict check() {
     Verdict verdict = Linearizability.check(history, Models.keyValue());

@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories of clients in closed loops against one copy: each operation takes effect at a random
- * instant between its call and its end, so there is always an order that explains all answers.
+ * Generates linearizable histories of closed-loop clients. Each operation takes effect on a single
+ * copy of the state, at a random time between its invocation and completion.
  */
 final class LegalHistory {
   private static final long STEP_NANOS = 1000;
@@ -43,9 +43,9 @@ final class LegalHistory {
   }
 
   /**
-   * A key-value history in which all clients are busy all the time.
+   * Generates a key-value history in which every client is always busy.
    *
-   * @param indexed whether answers carry the index of the command, as those of a group do
+   * @param indexed whether responses carry the command's index, as they do in a real group
    */
   static History of(int operations, int keys, int clients, boolean indexed) {
     LegalHistory made = new LegalHistory(keys, clients, indexed);

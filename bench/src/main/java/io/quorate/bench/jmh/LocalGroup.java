@@ -36,9 +36,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 
 /**
- * Three replicas with the threads of production, one client beside them, and nothing slow: network,
- * disks and the object store are memory. What they keep is bounded by a snapshot every 16 MiB of
- * log.
+ * Three replicas and a client with production threading, but an in-memory network, disks and object
+ * store. A snapshot every 16 MiB of log bounds memory usage.
  */
 final class LocalGroup implements RunningGroup {
   private final Map<NodeId, Replica> replicas = new LinkedHashMap<>();
@@ -46,9 +45,9 @@ final class LocalGroup implements RunningGroup {
   private final LogClient client;
 
   /**
-   * Starts the replicas; a leader is elected when the client's first call is answered.
+   * Starts the replicas. The client's first call completes after a leader is elected.
    *
-   * @param callbacks runs what hangs on the client's futures
+   * @param callbacks runs the callbacks of the client's futures
    */
   LocalGroup(Backend backend, Executor callbacks) {
     Clock clock = new SystemClock();
@@ -114,7 +113,7 @@ final class LocalGroup implements RunningGroup {
     return client;
   }
 
-  /** What the three replicas counted since they started, by name, added up. */
+  /** Returns the named counter, summed over all replicas since startup. */
   long counted(String name) {
     long sum = 0;
     for (ConsensusMetrics each : metrics) {
@@ -123,7 +122,7 @@ final class LocalGroup implements RunningGroup {
     return sum;
   }
 
-  /** What each replica says of itself, for the message of a run that went wrong. */
+  /** Describes each replica's status, for error messages. */
   String describe() {
     StringBuilder text = new StringBuilder();
     replicas.forEach((node, replica) -> {

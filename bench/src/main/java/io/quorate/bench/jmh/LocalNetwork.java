@@ -12,19 +12,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A network in one process: messages arrive on the sender's thread, at once, but pass through the
- * codec as they would on a real one. The bytes of entries are not copied. Safe for several threads.
+ * A thread-safe in-process network. Messages pass through the codec and are delivered immediately
+ * on the sender's thread. Entry bytes are not copied.
  */
 final class LocalNetwork {
   private final MessageCodec codec;
   private final Map<NodeId, Transport.Listener> listeners = new ConcurrentHashMap<>();
 
-  /** A network without members. */
   LocalNetwork(MessageCodec codec) {
     this.codec = codec;
   }
 
-  /** The transport of one replica. */
+  /** Returns a transport for one replica. */
   Transport of(NodeId self) {
     return new Port(self);
   }
@@ -45,7 +44,7 @@ final class LocalNetwork {
     public void send(NodeId to, List<ProtocolMessage> messages) {
       Listener listener = listeners.get(to);
       if (listener == null) {
-        return; // not started yet, or closed: as good as lost
+        return; // not started yet, or closed: drop the messages
       }
       for (int i = 0; i < messages.size(); i++) {
         listener.onMessage(self, travelled(messages.get(i)));

@@ -12,12 +12,12 @@ import io.quorate.core.protocol.RoleChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Notes what a core decided, carries nothing out, and allocates nothing. */
+/** Records protocol outputs without executing them or allocating. */
 final class QuietEffects extends WritePathEffects {
   /** Messages sent or released so far. */
   long messages;
 
-  /** The last of them. */
+  /** The last message sent or released. */
   @Nullable ProtocolMessage lastMessage;
 
   /** Token of the last write. */

@@ -21,12 +21,13 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * What does a batch cost the loop thread of a Raft leader, and that of a follower?
+ * Measures the cost of a batch on the loop thread of a Raft leader and of a follower. Results are
+ * per batch.
  *
- * <p>Leader, per batch: one seal, one Append for both followers, one write, two AppendOk.
- * Allocated: the entry's bytes, and about 1.5 KB of digests, messages and events. Follower: no
- * hashing at all (entries were checked where they came off the wire); allocated: message, write and
- * acknowledgement, some 500 bytes. All figures are per batch.
+ * <p>The leader seals the batch, builds one Append for both followers, issues one write and handles
+ * two AppendOk messages. It allocates the entry and about 1.5 KB of digests, messages and events.
+ * The follower does no hashing, because entries are verified when they are decoded. It allocates
+ * about 500 bytes for the message, the write and the acknowledgement.
  */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class RaftStepBenchmark extends ComponentBenchmark {
@@ -48,7 +49,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
   private int nextEntry;
   private ReplicaCore follower = newFollower();
 
-  /** Elects the leader, and makes the log that the follower is sent. */
+  /** Elects the leader and builds the entries to send to the follower. */
   @Setup
   public void elect() {
     proposal = FixedProposal.of(batch);
@@ -60,7 +61,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     nextEntry = chain.length;
   }
 
-  /** Leader: a batch is proposed, becomes durable here and on both followers, and is committed. */
+  /** Proposes a batch on the leader, and commits it once it is durable on all replicas. */
   @Benchmark
   public long leaderCommitsBatch() {
     ReplicaCore leader = group.leader();
@@ -79,7 +80,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     return slot;
   }
 
-  /** Follower: a message brings a batch, which becomes durable; the one before is committed. */
+  /** Appends and persists a batch on a follower, and commits the previous one. */
   @Benchmark
   public long followerTakesBatch() {
     if (nextEntry == chain.length) {

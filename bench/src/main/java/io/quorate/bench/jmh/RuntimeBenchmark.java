@@ -30,22 +30,21 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * How many commands a second can the runtime carry when network and disk cost nothing: the bound
- * that no transport and no log store can lift? One session keeps a fixed number of commands in
- * flight, from the client's {@code submit} to its completed future; three replicas and the client
- * share the process.
+ * Measures the runtime's throughput with an in-memory network and disk, which is an upper bound for
+ * any transport and log store. One session keeps a fixed number of commands in flight, from {@code
+ * submit} to the completed future. Three replicas and the client share the process.
  *
- * <p>Per command, on all three replicas together: one seal, two checks by the codec, three by the
- * memory log stores, three before apply. Allocated: 648 bytes of slab (see {@link SlabBenchmark}),
- * 3 × 296 for applying (see {@link ApplierBenchmark}), about 150 for the client's call, future and
- * receipt.
+ * <p>Across the replicas, each command is sealed once, and is verified twice by the codec, three
+ * times by the log stores and three times before apply. It allocates 648 bytes of slab (see {@link
+ * SlabBenchmark}), 3 × 296 for apply (see {@link ApplierBenchmark}), and about 150 for the client's
+ * call, future and receipt.
  *
- * <p>S3: one object is created for each batch, in a store in memory that answers at once and hashes
- * it (MD5, as stores do); it keeps the bytes until a snapshot lets the leader delete them.
+ * <p>S3 creates one object per batch in an in-memory store, which computes its MD5 and responds
+ * immediately. The object stays until a snapshot lets the leader delete it.
  *
- * <p>Beside the score stand counts per second of all replicas together. They cover a little more
- * time than the score, so compare them with each other: {@code cpuMicros} for {@code applied / 3}
- * commands, {@code batches}, {@code messages}.
+ * <p>The secondary results are rates summed over all replicas. They cover slightly more time than
+ * the score, so compare them only with each other: {@code cpuMicros}, {@code batches} and {@code
+ * messages} relate to {@code applied / 3} commands.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
@@ -60,11 +59,11 @@ public class RuntimeBenchmark {
   @Param("raft")
   public String backend = "raft";
 
-  /** Commands between call and answer, at most 1,024: the window of one session. */
+  /** Number of commands in flight. The session window limits it to 1,024. */
   @Param({"1", "16", "256"})
   public int outstanding = 1;
 
-  /** Who runs what hangs on a future: the thread that brings the answer, or a virtual one. */
+  /** Where callbacks run: on the thread that delivers the response, or on a virtual thread. */
   @Param({"direct"})
   public String callbacks = "direct";
 
@@ -74,7 +73,7 @@ public class RuntimeBenchmark {
   private @Nullable LocalGroup group;
   private @Nullable Session session;
 
-  /** What happened during an iteration, on all replicas together. */
+  /** The counters of one iteration, summed over all replicas. */
   @AuxCounters(AuxCounters.Type.OPERATIONS)
   @State(Scope.Thread)
   public static class Counters {
@@ -95,7 +94,7 @@ public class RuntimeBenchmark {
     private long messagesBefore;
     private long cpuMicrosBefore;
 
-    /** Notes where the counts stand; JMH clears the public fields after this. */
+    /** Records the starting values. JMH clears the public fields afterwards. */
     @Setup(Level.Iteration)
     public void begin(RuntimeBenchmark benchmark) {
       LocalGroup running = benchmark.running();
@@ -105,7 +104,7 @@ public class RuntimeBenchmark {
       cpuMicrosBefore = Costs.processCpuNanos() / 1000;
     }
 
-    /** Tells what was added. */
+    /** Reports the increase during the iteration. */
     @TearDown(Level.Iteration)
     public void end(RuntimeBenchmark benchmark) {
       LocalGroup running = benchmark.running();
@@ -126,7 +125,7 @@ public class RuntimeBenchmark {
     failure = null;
   }
 
-  /** Stops the group, also when a command failed. */
+  /** Stops the group, even if a command failed. */
   @TearDown
   public void stop() {
     LocalGroup started = group;
@@ -135,7 +134,7 @@ public class RuntimeBenchmark {
     }
   }
 
-  /** Submits a command as soon as fewer than the allowed number wait for their answers. */
+  /** Submits a command as soon as the in-flight limit allows. */
   @Benchmark
   public void submit(Counters counters) throws InterruptedException {
     if (!permits.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {

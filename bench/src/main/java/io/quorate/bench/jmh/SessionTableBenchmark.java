@@ -17,16 +17,16 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * What does exactly-once cost for each command, and does it stay so when the table no longer fits
- * the caches?
+ * Measures the per-command cost of exactly-once execution, including when the session table exceeds
+ * the CPU caches.
  *
- * <p>Per command: one look-up by id, one slot of the session's ring freed and one filled.
- * Allocated: nothing; the result is kept by reference. Memory: about 450 bytes for a session whose
- * client waits for each answer.
+ * <p>Each command needs one lookup by ID, and frees and fills one slot in the session's ring.
+ * Nothing is allocated, because the result is kept by reference. A session with one command in
+ * flight uses about 450 bytes.
  */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class SessionTableBenchmark extends ComponentBenchmark {
-  /** Open sessions, used in turn, in an order that no cache foresees. */
+  /** Number of open sessions. They are used in shuffled order to defeat prefetching. */
   @Param({"1", "1000", "100000"})
   public int sessions = 1;
 
@@ -53,7 +53,7 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     }
   }
 
-  /** A new command that acknowledges the one before it. */
+  /** Executes a new command that acknowledges the previous one. */
   @Benchmark
   public long execute() {
     int at = next();
@@ -64,7 +64,7 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     return index;
   }
 
-  /** A command that was executed before: the answer is looked up. */
+  /** Looks up the result of a duplicate command. */
   @Benchmark
   public byte[] repeat() {
     int at = next();
@@ -79,7 +79,7 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     return order[turn];
   }
 
-  /** The numbers from 0 in an order of their own, the same each time. */
+  /** Returns a fixed pseudo-random permutation of 0 to {@code count - 1}. */
   static int[] shuffled(int count) {
     SplittableRandom random = new SplittableRandom(7);
     int[] order = new int[count];

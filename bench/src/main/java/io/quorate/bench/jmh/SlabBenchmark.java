@@ -18,14 +18,14 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * What does a command of 256 bytes cost on its way into an entry and out again, and how much of
- * that is hashing?
+ * Measures writing a 256-byte command into an entry and reading it back, and how much of that is
+ * hashing. Results are per command.
  *
- * <p>Per command: 288 bytes copied once into the slab and once more when it is trimmed; sealing
- * reads them twice (SHA-256, CRC32C), checking before apply once (CRC32C), checking hashes once
- * more (SHA-256). Allocated: 288 bytes and a quarter of slack for the slab, 288 for the trimmed
- * one, 15 for who waits; no object. Per entry: 104 bytes of header, the batch, digests of about 800
- * bytes; a slab has room for 1 KiB at least. All figures are per command.
+ * <p>Each 288-byte record is copied into the slab, and again when the slab is trimmed. Sealing
+ * reads it twice (SHA-256, CRC32C), the check before apply once (CRC32C), and hash verification
+ * once more (SHA-256). A command allocates 288 bytes plus 25% slack in the slab, 288 in the trimmed
+ * slab and 15 to track its caller, but no object. An entry adds a 104-byte header, the batch and
+ * about 800 bytes of digests. The minimum slab size is 1 KiB.
  */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class SlabBenchmark extends ComponentBenchmark {
@@ -40,13 +40,13 @@ public class SlabBenchmark extends ComponentBenchmark {
   private final Slab.Cursor cursor = new Slab.Cursor();
   private Entry[] entries = {};
 
-  /** Makes the entries that are read. */
+  /** Builds the entries for the read benchmarks. */
   @Setup
   public void seal() {
     entries = Commands.chain(COMMANDS / batch, batch);
   }
 
-  /** Gathering commands into batches. */
+  /** Collects commands into batches. */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public int append() {
@@ -57,7 +57,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     return bytes;
   }
 
-  /** Gathering commands into batches and making entries of these. */
+  /** Collects commands into batches and seals them into entries. */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public ChainHash appendAndSeal() {
@@ -71,7 +71,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     return parent;
   }
 
-  /** What is due after every read from disk or wire: header and checksum of the body. */
+  /** Decodes the header and verifies the body checksum, as after every disk or network read. */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public long decodeAndVerifyBody() throws CorruptEntry {
@@ -84,7 +84,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     return slots;
   }
 
-  /** Proving an entry by its cryptographic hashes. */
+  /** Verifies the cryptographic hashes of each entry. */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public long verifyHashes() throws CorruptEntry {
@@ -96,7 +96,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     return slots;
   }
 
-  /** Reading the fields of every command, without its payload. */
+  /** Reads the fields of every command, but not its payload. */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public long walk() {

@@ -22,20 +22,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What changed since an earlier comparison. What is noise is a matter of the figure ({@link
- * Figure#alike}); whatever is called worse is a regression, and nothing else is.
+ * The changes since a baseline comparison. Each metric defines its own noise threshold ({@link
+ * Figure#alike}). Only changes classified as worse are regressions.
  *
- * @param made when the earlier one was made
- * @param sameMachine whether both ran on machines that look alike
- * @param changes of each contender and figure, in the order of the table
+ * @param made when the baseline was recorded
+ * @param sameMachine whether both comparisons ran on matching hardware
+ * @param changes the changes per contender and metric, in table order
  */
 record Against(String made, boolean sameMachine, List<Change> changes) {
-  /** Options that may differ: how often, and where from. */
+  /** The options that may differ from the baseline. */
   private static final List<String> MAY_DIFFER = List.of("repeat", "backends", "seed");
 
   private static final List<String> OF_THE_MACHINE = List.of("cores", "cpu", "memoryBytes");
 
-  /** How a figure stands to what it was; better and worse are words for figures that decide. */
+  /**
+   * The classification of a change. Only metrics that can fail the comparison are better or worse.
+   */
   enum Kind {
     NOISE("within noise"),
     BETTER("better"),
@@ -54,10 +56,12 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
     }
   }
 
-  /** One figure of one contender, then and now: objects with median, min and max. */
+  /** The old and new values of a contender's metric, each with median, min and max. */
   record Change(
       String point, String contender, Figure figure, JsonNode was, JsonNode is, Kind kind) {
-    /** By how much, in per cent of what it was; {@code new} if it was nothing. */
+    /**
+     * Formats the change as a percentage of the old value, or as {@code new} if it rose from zero.
+     */
     String percent() {
       double before = was.get("median").doubleValue();
       double now = is.get("median").doubleValue();
@@ -71,22 +75,22 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
   }
 
   /**
-   * Compares with the results in a file.
+   * Compares new results with a baseline.
    *
-   * @param file an earlier {@code results.json}
-   * @param results text of the new one
-   * @throws IllegalArgumentException the file cannot be compared with; says why
+   * @param file the baseline {@code results.json}
+   * @param results the new results as JSON
+   * @throws IllegalArgumentException if the baseline is not comparable
    */
   static Against of(Path file, String results) {
     return of(file, read(file), parsed(file, results));
   }
 
   /**
-   * Refuses what cannot be compared with, before anything runs.
+   * Validates a baseline before the comparison runs.
    *
-   * @param file an earlier {@code results.json}
-   * @param planned text of results with the options of the comparison to come
-   * @throws IllegalArgumentException the file cannot be compared with; says why
+   * @param file the baseline {@code results.json}
+   * @param planned results JSON that contains the planned options
+   * @throws IllegalArgumentException if the baseline is not comparable
    */
   static void check(Path file, String planned) {
     comparable(file, read(file), parsed(file, planned));
@@ -110,7 +114,7 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
     }
   }
 
-  /** A report folder stands for the file in it. */
+  /** Resolves a report directory to its results file. */
   private static Path inside(Path file) {
     return Files.isDirectory(file) ? file.resolve("results.json") : file;
   }
@@ -198,7 +202,7 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
     return more == (figure.better() == Better.MORE) ? Kind.BETTER : Kind.WORSE;
   }
 
-  /** Figures that decide and got worse by more than noise: a sentence each. */
+  /** Returns one sentence for each regression. */
   List<String> regressions() {
     List<String> sentences = new ArrayList<>();
     for (Change change : changes) {
@@ -218,7 +222,7 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
     return sentences;
   }
 
-  /** How many contenders got worse: several figures of one often have the same cause. */
+  /** Summarises regressions by contender, because several metrics often share one cause. */
   String verdict() {
     List<String> all = changes.stream().map(Change::contender).distinct().toList();
     List<String> worse =
@@ -233,7 +237,7 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
             .formatted(worse.size(), all.size(), Words.list(worse));
   }
 
-  /** What is noise, in a sentence. */
+  /** Returns a sentence that explains the noise thresholds. */
   static String noise() {
     return ("Within noise: the ranges of old and new overlap, or their medians differ by no more"
             + " than %s %%; with fewer than %s runs on either side by no more than %s.")
@@ -247,14 +251,14 @@ record Against(String made, boolean sameMachine, List<Change> changes) {
                     .toList()));
   }
 
-  /** What the words mean, in two sentences. */
+  /** Explains which changes affect the exit status. */
   static String rule() {
     return "WORSE makes the exit code 1; it is said of %s. What is not judged may change as it will."
         .formatted(
             Words.list(Figure.ALL.stream().filter(Figure::decides).map(Figure::title).toList()));
   }
 
-  /** On a terminal: throughput, and what else changed by more than noise; a line each. */
+  /** Renders a terminal table of throughput and of every other change beyond noise. */
   String render() {
     List<ResultsTable.Line> lines = new ArrayList<>();
     lines.add(new ResultsTable.Line("since " + made, List.of("was", "is", "change", "")));

@@ -5,7 +5,7 @@ package io.quorate.bench.report;
 import io.quorate.bench.report.Against.Change;
 import java.util.List;
 
-/** The part of the page that says what changed since an earlier comparison. */
+/** Renders the report section on changes since the baseline. */
 final class AgainstPage {
   private AgainstPage() {}
 

@@ -10,9 +10,9 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Dollars a month by load, and the loads at which one contender gets cheaper than another. */
+/** Computes monthly cost by load, and the break-even loads between contenders. */
 final class Costs {
-  /** Loads of the curve, in commands a second: 1, 3, 10, 30 … */
+  /** The loads on the cost curve, in commands per second. */
   private static final double[] LOADS = {
     0.1, 0.3, 1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000, 30_000, 100_000
   };
@@ -28,7 +28,7 @@ final class Costs {
     }
   }
 
-  /** By the typical run of each contender at the point with the most commands a second. */
+  /** Computes costs from each contender's median run at the point with the highest throughput. */
   static void fill(ObjectNode costs, ArrayNode table, List<Run> runs) {
     ArrayNode assumptions = costs.putArray("assumptions");
     List<Line> lines = new ArrayList<>();
@@ -68,7 +68,9 @@ final class Costs {
     }
   }
 
-  /** As it ran; a group whose log is in an object store needs no more than one machine. */
+  /**
+   * Adds a line for the measured group. An object store backend also gets one for a single machine.
+   */
   private static void lines(Run run, List<Line> lines) {
     String contender = run.measured().contender();
     boolean store = run.measured().usesObjectStore();

@@ -16,18 +16,18 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * What a contender would cost on rented machines: what was counted in a run, times list prices, and
- * what has to be assumed beside it. {@link #assumptions} says in words what is computed here.
+ * The estimated cost of a contender on rented machines, from a run's counters and list prices.
+ * {@link #assumptions} describes the model.
  *
- * @param machines that are paid for, one for each replica
- * @param fixedPerMonth of machines, disks and what is stored
- * @param idlePerMonth of requests without any command
- * @param trafficPerCommand of bytes between replicas; not a number if nobody counted them
- * @param storePerCommand of bytes to and from the object store
- * @param requestsPerBatch of requests to the object store for a batch of commands
- * @param requestsPerCommand of these for a command, as counted in the run
- * @param lingerSeconds for which a batch gathers commands
- * @param perSecond commands a second in the run
+ * @param machines number of machines, one per replica
+ * @param fixedPerMonth cost of machines, disks and stored data
+ * @param idlePerMonth cost of requests while idle
+ * @param trafficPerCommand cost of traffic between replicas, or NaN if it was not measured
+ * @param storePerCommand cost of data transfer to and from the object store
+ * @param requestsPerBatch cost of object store requests per batch
+ * @param requestsPerCommand cost of object store requests per command, as measured
+ * @param lingerSeconds time for which a batch collects commands
+ * @param perSecond measured commands per second
  */
 record Dollars(
     int machines,
@@ -45,12 +45,15 @@ record Dollars(
   private static final double FASTEST = 1e6;
   private static final double STEP = 1.1;
 
-  /** Of the group as it ran; nothing if machines have no price. */
+  /**
+   * Estimates the cost of the measured group. Returns empty without hosting prices or completed
+   * calls.
+   */
   static Optional<Dollars> of(Run run) {
     return of(run, run.options().replicas());
   }
 
-  /** Of the group with these many replicas. */
+  /** Estimates the cost of a group with the given number of replicas. */
   static Optional<Dollars> of(Run run, int machines) {
     Measured measured = run.measured();
     Prices prices = measured.prices();
@@ -69,7 +72,7 @@ record Dollars(
                 + Prices.reads(counts) * prices.perMillionReads())
             / 1e6;
     double bytes = prices.dollars(counts) - requests;
-    // A group of one sends nobody anything; what nobody counted has no price.
+    // A single replica has no peer traffic. Unmeasured traffic cannot be priced.
     Long counted = counts.get("peer_bytes_sent");
     double sent = machines == 1 ? 0 : counted == null ? Double.NaN : counted / 1e9;
     long batches = Math.max(1, counts.getOrDefault("batches_proposed", 0L));
@@ -87,7 +90,7 @@ record Dollars(
             measured.calls().perSecond()));
   }
 
-  /** The linger of the S3 backend in this run. */
+  /** Returns the S3 backend's linger time in this run. */
   static Duration linger(Run run) {
     String set = run.options().settings().get(Sweep.LINGER_KEY);
     return set == null
@@ -95,7 +98,7 @@ record Dollars(
         : ConfigFactory.parseString("linger = " + set).getDuration("linger");
   }
 
-  /** Dollars for a million commands at the load of the run, around the clock. */
+  /** Returns the cost per million commands if the measured load is sustained. */
   double perMillionAtThisLoad() {
     return 1e6
         * ((fixedPerMonth + idlePerMonth) / SECONDS_PER_MONTH / perSecond
@@ -104,7 +107,7 @@ record Dollars(
             + requestsPerCommand);
   }
 
-  /** Whether everything is known that costs at a load are made of. */
+  /** Returns true if all inputs to the cost under load are known. */
   boolean complete() {
     return !Double.isNaN(trafficPerCommand);
   }
@@ -114,8 +117,8 @@ record Dollars(
   }
 
   /**
-   * Dollars a month at another load, around the clock: a batch opens with a command and gathers
-   * those of the linger.
+   * Returns the monthly cost at a sustained load. Assumes that a batch opens with its first command
+   * and collects more for the linger time.
    */
   double perMonth(double commandsPerSecond) {
     double batchesPerSecond = commandsPerSecond / (1 + commandsPerSecond * lingerSeconds);
@@ -125,7 +128,7 @@ record Dollars(
                 + batchesPerSecond * requestsPerBatch);
   }
 
-  /** Loads, in commands a second, at which this one stops or begins to be the cheaper one. */
+  /** Returns the break-even loads with another contender, in commands per second. */
   List<Double> crossovers(Dollars other) {
     List<Double> found = new ArrayList<>();
     for (double low = SLOWEST; low < FASTEST; low *= STEP) {
@@ -136,7 +139,7 @@ record Dollars(
     return found;
   }
 
-  /** Whether this one costs less at that load. */
+  /** Returns true if this contender costs less at the given load. */
   boolean cheaper(Dollars other, double commandsPerSecond) {
     return perMonth(commandsPerSecond) < other.perMonth(commandsPerSecond);
   }
@@ -156,7 +159,7 @@ record Dollars(
     return high;
   }
 
-  /** What has been assumed, for people. */
+  /** Describes the assumptions for the report. */
   static List<String> assumptions(Run run) {
     Prices prices = run.measured().prices();
     List<String> sentences = new ArrayList<>();

@@ -16,17 +16,17 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A number that a run is judged by, a row of the table. What is shown is what {@code results.json}
- * holds, to the digit: numbers are rounded once, on their way into that file.
+ * A metric of a run, shown as one table row. Values are rounded once, when they are written to
+ * {@code results.json}, so all outputs show the same digits.
  *
- * @param key in {@code results.json}
- * @param title in tables
+ * @param key the key in {@code results.json}
+ * @param title the title in tables
  * @param unit {@code ms}, {@code $}, {@code s}, or empty
- * @param better which way is better
- * @param meaning one sentence for people who see it for the first time
- * @param noise what it may differ by for no reason
- * @param decides whether {@code --against} fails when it got worse by more than noise
- * @param value of a run; not a number where it does not apply
+ * @param better whether higher or lower is better
+ * @param meaning a one-sentence explanation for new readers
+ * @param noise the expected random variation
+ * @param decides whether {@code --against} fails if the metric worsens by more than noise
+ * @param value extracts the value from a run, or NaN if the metric does not apply
  */
 record Figure(
     String key,
@@ -39,19 +39,19 @@ record Figure(
     ToDoubleFunction<Run> value) {
 
   /**
-   * What two medians of a figure may differ by without saying anything, as a share of the larger
-   * one, when there are too few runs to see it from their ranges.
+   * The difference between two medians that counts as noise, as a fraction of the larger one. It
+   * applies when there are too few runs to judge from their ranges.
    */
   enum Noise {
-    /** Computed from prices alone: no run differs from another by chance. */
+    /** Computed from prices alone, with no random variation. */
     NONE(0, "what is computed from prices alone"),
     /** A mean of all calls of a run. */
     OF_A_MEAN(0.1, "throughput"),
-    /** What depends on how calls happen to gather, or on what else the machine does. */
+    /** Depends on batching or on other activity on the machine. */
     OF_A_HABIT(0.25, "the p50 and what is counted"),
-    /** Decided by one call in a hundred, or by one election. */
+    /** Determined by 1% of the calls, or by one election. */
     OF_A_TAIL(0.5, "the p99 and the gap"),
-    /** Decided by a handful of calls, or by one. */
+    /** Determined by one or a few calls. */
     OF_AN_EXTREME(0.75, "rarer calls than that");
 
     private final double share;
@@ -62,7 +62,7 @@ record Figure(
       this.of = of;
     }
 
-    /** {@code 10 % for throughput}. */
+    /** Returns a description such as {@code 10 % for throughput}. */
     String words() {
       return Math.round(share * 100) + " % for " + of;
     }
@@ -72,23 +72,23 @@ record Figure(
     }
   }
 
-  /** Which of two values is the better one. */
+  /** The direction in which a metric improves. */
   enum Better {
     MORE,
     LESS,
     NEITHER
   }
 
-  /** From so many runs on each side their ranges tell what is noise. */
+  /** Minimum number of runs on each side for ranges to indicate noise. */
   static final int RUNS_FOR_RANGES = 3;
 
-  /** What medians may differ by even then: as much as a machine drifts between two comparisons. */
+  /** The tolerance that remains with enough runs, for machine drift between comparisons. */
   static final double DRIFT = 0.05;
 
   private static final double NONE = Double.NaN;
   private static final int DIGITS = 3;
 
-  /** All, in the order of the table. */
+  /** All metrics, in table order. */
   static final List<Figure> ALL =
       List.of(
           new Figure(
@@ -298,7 +298,7 @@ record Figure(
         run -> run.measured().calls().millisAt(percentile));
   }
 
-  /** A counter of the replicas; one that nobody counted does not apply. */
+  /** Creates a metric from a replica counter. It does not apply to runs without that counter. */
   private static Figure counted(
       String key, String title, String meaning, String counter, double divisor) {
     return counted(
@@ -311,7 +311,7 @@ record Figure(
                 : OptionalDouble.empty());
   }
 
-  /** What the machine counted, where it does. */
+  /** Creates a metric from a count that may be unavailable. */
   private static Figure counted(
       String key, String title, String meaning, Function<Run, OptionalDouble> value) {
     return new Figure(
@@ -343,18 +343,18 @@ record Figure(
         run -> run.measured().usesObjectStore() ? value.applyAsDouble(run.measured()) : NONE);
   }
 
-  /** Whether it is computed from prices alone, so that no run differs from another by chance. */
+  /** Returns true if the metric is computed from prices alone and has no random variation. */
   boolean exact() {
     return noise == Noise.NONE;
   }
 
   /**
-   * The one rule for what is noise: two values of this figure cannot be told apart if their ranges
-   * overlap, or if their medians differ by no more than {@link #tolerance} of the larger one.
+   * Returns true if two values differ only by noise: their ranges overlap, or their medians differ
+   * by at most {@link #tolerance} of the larger one. All reports use this definition.
    *
-   * @param a object with median, min and max
-   * @param b the same of another contender or time
-   * @param runs behind the one that has fewer
+   * @param a an object with median, min and max
+   * @param b the corresponding object of another contender or comparison
+   * @param runs the smaller of the two run counts
    */
   boolean alike(JsonNode a, JsonNode b, int runs) {
     if (a.get("min").decimalValue().compareTo(b.get("max").decimalValue()) <= 0
@@ -366,12 +366,12 @@ record Figure(
     return Math.abs(one - two) <= tolerance(runs) * Math.max(Math.abs(one), Math.abs(two));
   }
 
-  /** What medians of so many runs may differ by, as a share of the larger one. */
+  /** Returns the noise tolerance for a number of runs, as a fraction of the larger median. */
   double tolerance(int runs) {
     return runs < RUNS_FOR_RANGES ? noise.share() : Math.min(noise.share(), DRIFT);
   }
 
-  /** The figure of this key. */
+  /** Returns the metric with the given key. */
   static Figure of(String key) {
     for (Figure figure : ALL) {
       if (figure.key.equals(key)) {
@@ -381,7 +381,7 @@ record Figure(
     throw new IllegalArgumentException("there is no figure " + key);
   }
 
-  /** As it stands in the file and is shown: whole from 1,000 on, three digits below. */
+  /** Rounds to an integer from 1,000 up, and to three significant digits below that. */
   static BigDecimal rounded(double value) {
     BigDecimal exact = new BigDecimal(value);
     if (Math.abs(value) >= 999.5) {

@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which contender for which need, in words, from the numbers of the table. A contender whose
- * history is wrong is never the answer.
+ * Derives from the results which contender best suits each need. A contender that failed the
+ * history check is never recommended.
  */
 final class Findings {
-  /** How many times a latency a gap must be to be worth a caution. */
+  /** The ratio of failover gap to latency above which a warning is added. */
   private static final int HIDDEN = 20;
 
-  /** Share of the processors from which on the work of others is worth a note. */
+  /** The CPU usage by other processes at which a note is added. */
   private static final int BUSY_PERCENT = 10;
 
-  /** The need of a finding that says that a history is wrong. */
+  /** The {@code need} of a finding that reports a failed history check. */
   static final String WRONG = "Wrong history";
 
   private final JsonNode root;
@@ -37,7 +37,7 @@ final class Findings {
     this.point = point;
   }
 
-  /** The point at which the most commands were answered in a second. */
+  /** Returns the sweep point with the highest throughput. */
   static String headline(JsonNode table) {
     String best = "";
     BigDecimal most = BigDecimal.ONE.negate();
@@ -76,7 +76,7 @@ final class Findings {
     }
   }
 
-  /** What is wrong with a history, in words. */
+  /** Describes the violations in a history. */
   static String wrong(JsonNode history) {
     List<String> wrong = new ArrayList<>();
     if (!history.get("linearizable").booleanValue()) {
@@ -97,7 +97,7 @@ final class Findings {
     return Words.list(wrong);
   }
 
-  /** A lone caller is a matter of its own, if there was one. */
+  /** Adds the latency findings, with a separate one for a single client if that was measured. */
   private void latencies() {
     JsonNode sweep = root.get("sweep");
     boolean swept = sweep != null && sweep.get("option").textValue().equals("clients");
@@ -189,7 +189,9 @@ final class Findings {
             .formatted(names, percent);
   }
 
-  /** A pause that a closed loop keeps out of the percentiles, if it is a long one. */
+  /**
+   * Returns a warning if a closed loop hides a long gap from the percentiles, or an empty string.
+   */
   private String hidden(JsonNode first, Figure figure) {
     JsonNode gap = first.at("/figures/gapMillis/median");
     return figure.unit().equals("ms")
@@ -201,7 +203,7 @@ final class Findings {
         : "";
   }
 
-  /** What holds for all findings. */
+  /** Adds the notes that apply to all findings. */
   static void notes(ArrayNode notes, JsonNode root) {
     JsonNode options = root.get("options");
     boolean store = false;
@@ -254,13 +256,13 @@ final class Findings {
     return row.at("/figures/" + key + "/" + which).decimalValue();
   }
 
-  /** The median, and the range behind it if there is one. */
+  /** Formats the median, followed by the range if there is one. */
   private static String shown(JsonNode row, Figure figure) {
     return range(row.at("/figures/" + figure.key()), figure.unit())
         + (figure.key().equals("perSecond") ? " commands/s" : "");
   }
 
-  /** {@code 33,646 (23,761–36,178)}; of a single run the number alone. */
+  /** Formats a value as {@code 33,646 (23,761–36,178)}. Omits the range if all runs are equal. */
   static String range(JsonNode of, String unit) {
     String median = Words.figure(of.get("median"), unit);
     BigDecimal min = of.get("min").decimalValue();
@@ -282,13 +284,13 @@ final class Findings {
         : "";
   }
 
-  /** Where, if not everywhere. */
+  /** Names the sweep point, or returns an empty string if there is no sweep. */
   private String at(String label) {
     JsonNode sweep = root.get("sweep");
     return sweep == null ? "" : " at " + sweep.get("option").textValue() + " " + label;
   }
 
-  /** As it ran, and on the single machine that a group with its log in an object store needs. */
+  /** Adds the idle cost finding, including the single-machine cost of an object store backend. */
   private void idle() {
     int before = findings.size();
     best("Cheapest when idle", "dollarsPerIdleMonth", point);
@@ -305,7 +307,7 @@ final class Findings {
     }
   }
 
-  /** The finding for those whose load is small: of the smallest group that will do. */
+  /** Adds the cost finding for low loads, based on the smallest possible group. */
   private void crossover() {
     List<String> contenders = new ArrayList<>();
     List<String> sentences = new ArrayList<>();

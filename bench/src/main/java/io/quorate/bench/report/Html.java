@@ -5,12 +5,12 @@ package io.quorate.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A piece of a page. Texts and values of attributes are escaped, whatever they hold. */
+/** Builds an HTML fragment. All text and attribute values are escaped. */
 final class Html {
   private final StringBuilder out = new StringBuilder();
   private final List<String> open = new ArrayList<>();
 
-  /** Opens an element; {@code attributes} are names and values in turn. */
+  /** Opens an element. {@code attributes} alternates names and values. */
   Html open(String element, String... attributes) {
     out.append('<').append(element);
     for (int i = 0; i < attributes.length; i += 2) {
@@ -28,7 +28,7 @@ final class Html {
     return this;
   }
 
-  /** Closes it and begins a new line. */
+  /** Closes the current element and starts a new line. */
   Html end() {
     close();
     out.append('\n');
@@ -40,7 +40,7 @@ final class Html {
     return this;
   }
 
-  /** An element that holds nothing but a text. */
+  /** Adds an element that contains only text. */
   Html leaf(String element, String text, String... attributes) {
     return open(element, attributes).text(text).close();
   }

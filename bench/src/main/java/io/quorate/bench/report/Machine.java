@@ -16,13 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a comparison ran on. */
+/** Describes the hardware and software that a comparison ran on. */
 final class Machine {
   private static final Path CPUS = Path.of("/proc/cpuinfo");
   private static final Pattern MODEL = Pattern.compile("(?m)^model name\\s*:\\s*(.+)$");
   private static final Pattern JAR = Pattern.compile(".*?-(\\d[^/]*)\\.jar$");
 
-  /** One class of each library that a figure depends on. */
+  /** One class from each library that affects the results. */
   private static final SortedMap<String, String> LIBRARIES =
       new TreeMap<>(
           Map.of(
@@ -57,11 +57,11 @@ final class Machine {
       Matcher model = MODEL.matcher(Files.readString(CPUS));
       return model.find() ? model.group(1).strip() : null;
     } catch (IOException e) {
-      return null; // Only Linux tells in this way.
+      return null; // this file exists only on Linux
     }
   }
 
-  /** Versions of the libraries that are there, by the names of their files. */
+  /** Adds the versions of the available libraries, taken from their jar names. */
   static void versions(ObjectNode versions) {
     LIBRARIES.forEach((name, type) -> {
       String version = version(type);

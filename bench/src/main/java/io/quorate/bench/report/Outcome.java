@@ -15,25 +15,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a comparison came to, in every form in which it is shown.
+ * The results of a comparison in all output formats.
  *
- * @param json content of {@code results.json}
- * @param page content of {@code report.html}
- * @param table for a terminal; ends with a newline
- * @param problems what is wrong, for people; empty if nothing is
+ * @param json the content of {@code results.json}
+ * @param page the content of {@code report.html}
+ * @param table the terminal table, ending with a newline
+ * @param problems descriptions of the failures, if any
  */
 public record Outcome(String json, String page, String table, List<String> problems) {
-  /** Keeps a copy. */
+  /** Copies the list. */
   public Outcome {
     problems = List.copyOf(problems);
   }
 
   /**
-   * Judges the runs.
+   * Evaluates the runs.
    *
-   * @param against an earlier {@code results.json} to compare with; null: none
+   * @param against a baseline {@code results.json}, or null for none
    * @param made when the comparison ended
-   * @throws IllegalArgumentException that file cannot be compared with; says why
+   * @throws IllegalArgumentException if the baseline is not comparable
    */
   public static Outcome of(Sweep sweep, List<Run> runs, @Nullable Path against, Instant made) {
     String json = Results.text(sweep, runs, made);
@@ -55,15 +55,15 @@ public record Outcome(String json, String page, String table, List<String> probl
   }
 
   /**
-   * Refuses an earlier file that cannot be compared with, before hours are spent.
+   * Validates a baseline before the runs, which can take hours.
    *
-   * @throws IllegalArgumentException says why
+   * @throws IllegalArgumentException if the baseline is not comparable
    */
   public static void check(Sweep sweep, Path against) {
     Against.check(against, Results.text(sweep, List.of(), Instant.EPOCH));
   }
 
-  /** 0: all is well; 1: a check failed, or a figure that decides got worse. */
+  /** Returns 1 if a check failed or a metric regressed, and 0 otherwise. */
   public int exitCode() {
     return problems.isEmpty() ? 0 : 1;
   }

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code report.html}: one file that needs no network. It carries the very text of {@code
- * results.json}; the words and tables are made from it here, the plots by the page itself.
+ * Renders the self-contained {@code report.html}, which embeds {@code results.json}. This class
+ * generates the text and tables, and the page's script draws the plots.
  */
 final class Page {
   private static final String CHARTS = "/META-INF/resources/webjars/chart.js/";
@@ -44,10 +44,10 @@ final class Page {
   }
 
   /**
-   * The page of these results.
+   * Renders the page.
    *
-   * @param results text of {@code results.json}
-   * @param against what changed since an earlier comparison; null: nothing to compare with
+   * @param results the content of {@code results.json}
+   * @param against the changes since a baseline, or null if there is none
    */
   static String of(String results, @Nullable Against against) {
     try {
@@ -55,7 +55,7 @@ final class Page {
       Map<String, String> parts = new LinkedHashMap<>();
       page.words(parts, against);
       parts.put("style", text("page.css"));
-      // A "<" inside of a string is the only thing that could end the element; JSON can say it so.
+      // Escape "<" in JSON strings, so that it cannot close the script element.
       parts.put("results", results.replace("<", "\\u003c"));
       parts.put("library", charts());
       parts.put("script", text("page.js"));
@@ -83,7 +83,7 @@ final class Page {
     parts.put("footer", footer());
   }
 
-  /** What ran, in two sentences. */
+  /** Summarises the setup in two sentences. */
   private String lead() {
     JsonNode options = root.get("options");
     List<String> parts = new ArrayList<>();
@@ -135,7 +135,7 @@ final class Page {
     return html.toString();
   }
 
-  /** Red if anything is wrong; one quiet line if not. */
+  /** Renders a red banner for failures, or a single line if all checks passed. */
   private String banner(@Nullable Against against) {
     List<String> wrong = new ArrayList<>();
     for (JsonNode finding : root.get("findings")) {
@@ -250,7 +250,7 @@ final class Page {
             .formatted(fault);
   }
 
-  /** Of several points, the one whose course is drawn. */
+  /** Renders the selector for the sweep point to plot. */
   private void choice(Html html) {
     JsonNode sweep = root.get("sweep");
     String headline = Findings.headline(table);
@@ -322,7 +322,7 @@ final class Page {
     html.close().close().end();
   }
 
-  /** All figures at one point: the table that everything else is an illustration of. */
+  /** Renders the table of all metrics at one point. */
   private void table(Html html, String point, @Nullable String title) {
     List<JsonNode> rows = new ArrayList<>();
     table.forEach(row -> {
@@ -364,7 +364,7 @@ final class Page {
     html.close().close().end();
   }
 
-  /** What a reader must know of the contender's own; empty if nothing. */
+  /** Returns the contender's notable settings, or an empty string. */
   private String settings(JsonNode row) {
     return root.get("runs").get(row.get("shown").intValue()).get("settings").textValue();
   }
@@ -401,7 +401,7 @@ final class Page {
     html.close();
   }
 
-  /** Whether nobody is better by more than chance. */
+  /** Returns true if no other contender is better by more than noise. */
   private static boolean best(int which, List<JsonNode> rows, Figure figure) {
     JsonNode row = rows.get(which);
     JsonNode own = row.get("figures").get(figure.key());
@@ -463,7 +463,9 @@ final class Page {
     return html.close().toString();
   }
 
-  /** Without the address of its source map, which a browser's tools would look for. */
+  /**
+   * Returns the chart library without its source map URL, which browser tools would try to fetch.
+   */
   private static String charts() throws IOException {
     return text(CHARTS + chartsVersion() + "/dist/chart.umd.min.js")
         .replaceAll("(?m)^//# sourceMappingURL=.*$", "");

@@ -9,11 +9,11 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a reader of a contender's figures must know of them, in words, from its runs. */
+/** Derives caveats about a contender's results from its runs. */
 final class Remarks {
   private Remarks() {}
 
-  /** Adds those of a row of the table, if there are any. */
+  /** Adds the remarks for a table row, if there are any. */
   static void fill(ObjectNode row, List<JsonNode> runs) {
     List<String> remarks = new ArrayList<>();
     warmUp(remarks, runs);
@@ -23,7 +23,7 @@ final class Remarks {
     }
   }
 
-  /** Of several runs the one in the middle decides: the first is always the coldest. */
+  /** Warns of incomplete warm-up. Uses the median run, because the first is always the coldest. */
   private static void warmUp(List<String> remarks, List<JsonNode> runs) {
     List<BigDecimal> growths = new ArrayList<>();
     for (JsonNode run : runs) {
@@ -44,7 +44,7 @@ final class Remarks {
     }
   }
 
-  /** Nothing but the replicas themselves can have made a leader of another one. */
+  /** Reports spurious elections: leader changes in runs without a fault. */
   private static void elections(List<String> remarks, List<JsonNode> runs) {
     long changes = 0;
     int with = 0;
@@ -67,7 +67,7 @@ final class Remarks {
     return runs.stream().allMatch(run -> run.get("fault").textValue().equals(Measured.NO_FAULT));
   }
 
-  /** All of a table, a sentence each, with the name of the contender and the point it ran at. */
+  /** Returns all remarks as sentences, each prefixed with its contender and sweep point. */
   static List<String> sentences(JsonNode root) {
     List<String> sentences = new ArrayList<>();
     for (JsonNode row : root.get("table")) {

@@ -28,11 +28,11 @@ import java.util.SortedMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * The content of {@code results.json}: {@code docs/results.md} explains it, {@code
- * results.schema.json} beside this class describes it for programs.
+ * Builds {@code results.json}. The format is documented in {@code docs/results.md} and specified by
+ * the resource {@code results.schema.json}.
  */
 public final class Results {
-  /** Raised when a field changes its meaning or goes. */
+  /** The format version. Increment it when a field is removed or changes its meaning. */
   public static final int FORMAT = 2;
 
   private static final double[] PERCENTILES = {
@@ -49,7 +49,7 @@ public final class Results {
 
   private Results() {}
 
-  /** The whole file, as text; {@code made} says when. */
+  /** Returns the content of the file, with {@code made} as its timestamp. */
   public static String text(Sweep sweep, List<Run> runs, Instant made) {
     ObjectNode root = JSON.createObjectNode();
     root.put("format", FORMAT);
@@ -79,7 +79,7 @@ public final class Results {
     return write(root);
   }
 
-  /** The file as a tree, with its numbers as they are written. */
+  /** Parses results without losing numeric precision. */
   static JsonNode parse(String text) throws JsonProcessingException {
     return JSON.readTree(text);
   }
@@ -92,7 +92,7 @@ public final class Results {
     }
   }
 
-  /** All but the one that is swept. */
+  /** Adds all options except the swept one. */
   private static void options(ObjectNode asked, Sweep sweep) {
     CompareOptions options = sweep.points().get(0).options();
     ArrayNode backends = asked.putArray("backends");
@@ -164,7 +164,7 @@ public final class Results {
     history(node.putObject("history"), measured.verdict());
   }
 
-  /** The same for all runs of a contender at a point. */
+  /** Adds the effective settings, which are the same for all runs of a contender at a point. */
   private static void everySetting(ObjectNode row, List<Run> runs) {
     SortedMap<String, String> all =
         runs.get(row.get("runs").get(0).intValue()).measured().description().everySetting();
@@ -174,7 +174,7 @@ public final class Results {
     }
   }
 
-  /** Up to the percentile behind which there is not one call left, and the longest. */
+  /** Adds each latency percentile that has at least one call above it, and the maximum. */
   private static void curve(ArrayNode curve, Histogram latencies) {
     long calls = latencies.getTotalCount();
     for (double percentile : PERCENTILES) {

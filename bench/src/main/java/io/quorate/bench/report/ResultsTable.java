@@ -12,15 +12,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results on a terminal: a column for each contender and a row for each figure; of a sweep a
- * row for each point and the three figures that matter most.
+ * Renders results for a terminal, with a column per contender and a row per metric. A sweep has a
+ * row per point and shows only the three main metrics.
  */
 final class ResultsTable {
   private static final List<String> OF_A_SWEEP = List.of("perSecond", "p50Millis", "p99Millis");
 
   private ResultsTable() {}
 
-  /** A line of the table, as texts, the first of which is its title. */
+  /** A table row with its title and cells. */
   record Line(String title, List<String> cells) {}
 
   /** Renders the table of a {@code results.json}; ends with a newline. */
@@ -50,7 +50,7 @@ final class ResultsTable {
     return text(lines);
   }
 
-  /** What the checks of the histories said, a line each. */
+  /** Returns one row for each history check. */
   static List<Line> checks(Iterable<JsonNode> table) {
     return List.of(
         line("history: calls checked", table, row -> count(row, "checked")),
@@ -95,7 +95,7 @@ final class ResultsTable {
         + (row.at("/history/good").booleanValue() ? "" : "  WRONG");
   }
 
-  /** Whether a row of the table has this figure. */
+  /** Returns true if any row has the given metric. */
   static boolean anyHas(JsonNode table, String key) {
     for (JsonNode row : table) {
       if (row.get("figures").has(key)) {
@@ -105,7 +105,7 @@ final class ResultsTable {
     return false;
   }
 
-  /** A figure as text: median and range, or a dash where it does not apply. */
+  /** Formats a metric's median and range, or a dash if it does not apply. */
   static String cell(JsonNode row, Figure figure) {
     JsonNode of = row.get("figures").get(figure.key());
     return of == null ? "-" : Findings.range(of, figure.unit());
@@ -126,7 +126,7 @@ final class ResultsTable {
     return new Line(title, cells);
   }
 
-  /** Columns as wide as needed, a rule below the first line. */
+  /** Aligns the columns and underlines the header. */
   static String text(List<Line> lines) {
     List<List<String>> rows = new ArrayList<>();
     lines.forEach(

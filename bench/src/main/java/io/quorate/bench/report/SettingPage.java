@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The part of the page that says what ran, and on what: everything, as it stands in the data. */
+/** Renders the report section that lists the machine, versions and options. */
 final class SettingPage {
   private SettingPage() {}
 
@@ -31,7 +31,9 @@ final class SettingPage {
     return html.toString();
   }
 
-  /** Folded, once for each contender, and for each point of a sweep at which they differ. */
+  /**
+   * Renders a collapsed list for each contender, and for each sweep point with different settings.
+   */
   private static void everySetting(Html html, JsonNode root) {
     Map<String, Map<JsonNode, List<String>>> contenders = new LinkedHashMap<>();
     for (JsonNode row : root.get("table")) {
@@ -78,7 +80,7 @@ final class SettingPage {
     }
   }
 
-  /** A key of the data as words; a key of the configuration stays what it is. */
+  /** Converts a camel-case key to words. Configuration keys are left unchanged. */
   private static String title(String key) {
     return key.contains(".") || key.contains("RPC") || Character.isUpperCase(key.charAt(0))
         ? key

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Of all runs of a contender at a point: median, least and most of each figure, one verdict. */
+/**
+ * Aggregates a contender's runs at a point into one verdict and each metric's median, min and max.
+ */
 final class Summary {
   private Summary() {}
 
@@ -25,7 +27,7 @@ final class Summary {
     }
   }
 
-  /** The row of a contender at a point; null if there is none. */
+  /** Returns the row of a contender at a point, or null if there is none. */
   static @Nullable JsonNode find(JsonNode table, String point, String contender) {
     for (JsonNode row : table) {
       if (row.get("point").textValue().equals(point)
@@ -65,7 +67,7 @@ final class Summary {
     history(row.putObject("history"), own);
   }
 
-  /** The run whose throughput is in the middle; plots show it. */
+  /** Returns the index of the run with median throughput, which the plots show. */
   private static int typical(List<JsonNode> runs) {
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < runs.size(); i++) {

@@ -8,26 +8,28 @@ import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether a contender got faster while it was measured, so that its figures are those of a cold
- * one: commands a second in the last third of the measured time up to the fault, against the first.
+ * Detects whether a contender was still warming up while it was measured. Compares the throughput
+ * in the first and last thirds of the measurement period before the fault.
  */
 final class WarmUp {
   /**
-   * From so much growth on a reader is told. Of 88 runs of 3 to 20 s that nobody disturbed 21 grew
-   * by more; 9 fell by as much, which no warm-up explains, so a single remark may be chance. At 25
-   * % it was 15 and 6: hardly better, and blinder.
+   * The growth at which a warning is shown. Of 88 undisturbed runs of 3 to 20 s, 21 grew by more.
+   * Another 9 fell by as much, which warm-up cannot explain, so a single warning may be noise. A
+   * threshold of 25% gave 15 and 6, which is barely more precise and less sensitive.
    */
   static final int PERCENT_MIN = 15;
 
-  /** A second for each third: less than that is decided by a single pause. */
+  /** One second per third. A single pause would dominate a shorter period. */
   private static final long MEASURED_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
 
-  /** In both thirds together; with fewer, chance alone makes such a difference. */
+  /**
+   * Minimum number of responses in both thirds together. With fewer, noise exceeds the threshold.
+   */
   private static final long ANSWERS_MIN = 200;
 
   private WarmUp() {}
 
-  /** By how many per cent it grew; absent if there is too little to tell. May be negative. */
+  /** Returns the growth in percent, which may be negative, or empty if there is too little data. */
   static OptionalDouble growthPercent(Timeline timeline) {
     List<Long> answers = timeline.answers();
     long interval = timeline.intervalNanos();

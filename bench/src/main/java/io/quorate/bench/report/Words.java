@@ -7,11 +7,11 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 
-/** Numbers of {@code results.json} as people read them; no digit is added or dropped. */
+/** Formats the numbers in {@code results.json} for display, without adding or dropping digits. */
 final class Words {
   private Words() {}
 
-  /** With its unit: {@code 1.63 ms}, {@code $0.0021}, {@code 33,646}. */
+  /** Formats a value with its unit: {@code 1.63 ms}, {@code $0.0021}, {@code 33,646}. */
   static String figure(BigDecimal value, String unit) {
     String digits = number(value);
     return switch (unit) {
@@ -21,28 +21,28 @@ final class Words {
     };
   }
 
-  /** With its unit, of a number of the file. */
+  /** Formats a JSON number with its unit. */
   static String figure(JsonNode value, String unit) {
     return figure(value.decimalValue(), unit);
   }
 
-  /** Commas between thousands. */
+  /** Formats a number with thousands separators. */
   static String number(BigDecimal value) {
     String format = "%,." + Math.max(0, value.scale()) + "f";
     return String.format(Locale.ROOT, format, value);
   }
 
-  /** Commas between thousands. */
+  /** Formats a number with thousands separators. */
   static String number(long value) {
     return number(BigDecimal.valueOf(value));
   }
 
-  /** {@code a}, {@code a and b}, {@code a, b and c}. */
+  /** Joins words as in {@code a, b and c}. */
   static String list(List<String> words) {
     return joined(words, " and ");
   }
 
-  /** {@code a}, {@code a or b}, {@code a, b or c}. */
+  /** Joins words as in {@code a, b or c}. */
   static String choice(List<String> words) {
     return joined(words, " or ");
   }

@@ -1,13 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What a comparison came to: as data ({@code results.json}), as a page, as a table on the
- * screen, and against an earlier one.
+ * Internal: Reports of a comparison: {@code results.json}, an HTML page, a terminal table, and the
+ * changes since a baseline.
  *
- * <p>Everything that is shown is made from the data, never from the runs themselves, so that they
- * cannot disagree. Starting points: {@link io.quorate.bench.report.Results} makes the data, {@link
- * io.quorate.bench.report.Figure} is the list of numbers in it, {@link
- * io.quorate.bench.report.Outcome} is all that a caller needs.
+ * <p>All outputs are derived from the JSON, so they cannot disagree. Starting points: {@link
+ * io.quorate.bench.report.Results} builds the JSON, {@link io.quorate.bench.report.Figure} defines
+ * the metrics, and {@link io.quorate.bench.report.Outcome} is the entry point for callers.
  */
 @NullMarked
 package io.quorate.bench.report;

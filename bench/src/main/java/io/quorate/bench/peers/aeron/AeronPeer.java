@@ -28,30 +28,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aeron Cluster over UDP on loopback, its log in its archive. What differs from its defaults: with
- * {@code --durability fsync} archive, catalog and cluster have file sync level 1, since at level 0
- * it never syncs; and a replica has three threads beside its driver's, not more, since the machine
- * is shared by all replicas.
+ * Aeron Cluster over UDP on loopback, with its log in the Aeron archive.
+ *
+ * <p>Two settings differ from the defaults. With {@code --durability fsync}, the archive, catalog
+ * and cluster use file sync level 1, because level 0 never syncs. Each replica is limited to three
+ * threads plus the driver's, because all replicas share the machine.
  */
 public final class AeronPeer implements Contender {
   static final Logger LOG = LoggerFactory.getLogger(AeronPeer.class);
 
-  /** Errors end calls and replicas, which is what the comparison sees of them. */
+  /** Only logs errors. The comparison sees them as failed calls and stopped replicas. */
   static final ErrorHandler QUIET = error -> LOG.debug("Aeron reports", error);
 
-  /** Messages may be an eighth of it: enough for the largest command, and for the diary. */
+  /**
+   * Messages are limited to an eighth of the term length, which fits the largest command and the
+   * diary.
+   */
   static final String CLIENT_CHANNEL = "aeron:udp?term-length=16m";
 
   private static final String ANY_PORT = "aeron:udp?endpoint=127.0.0.1:0";
   private static final String WITHIN = "aeron:ipc?term-length=64k";
   private static final Path MEMORY = Path.of("/dev/shm");
 
-  /** Consensus, log, catch-up and archive; the port of the replica is that of the ingress. */
+  /** Ports for consensus, log, catch-up and archive. The main port is for ingress. */
   private static final int MORE_PORTS = 4;
 
   private static final int ARCHIVE_PORT = 3;
 
-  /** Made by name, in the class loader of the library. */
+  /** Called by reflection, in the library's class loader. */
   public AeronPeer() {}
 
   @Override
@@ -111,7 +115,7 @@ public final class AeronPeer implements Contender {
     }
   }
 
-  /** A driver of its own for each replica and for the client, as on machines of their own. */
+  /** Configures a driver. Each replica and the client has its own, as on separate machines. */
   static MediaDriver.Context driver(String folder) {
     return new MediaDriver.Context()
         .aeronDirectoryName(folder)
@@ -161,7 +165,7 @@ public final class AeronPeer implements Contender {
         .terminationHook(() -> {});
   }
 
-  /** {@code id,ingress,consensus,log,catchup,archive|…} */
+  /** Formats the members as {@code id,ingress,consensus,log,catchup,archive|…}. */
   private static String members(GroupSetup setup) {
     List<String> members = new ArrayList<>();
     for (int i = 0; i < setup.ports().size(); i++) {
@@ -172,7 +176,7 @@ public final class AeronPeer implements Contender {
     return String.join("|", members);
   }
 
-  /** {@code 0=127.0.0.1:7101,1=…} */
+  /** Formats the ingress endpoints as {@code 0=127.0.0.1:7101,1=…}. */
   static String ingressEndpoints(GroupSetup setup) {
     List<String> endpoints = new ArrayList<>();
     for (String address : setup.addresses()) {
@@ -191,7 +195,7 @@ public final class AeronPeer implements Contender {
     return new AeronTarget(setup);
   }
 
-  /** Agrona, on which Aeron is built, has no other way to memory. */
+  /** Checks for the JVM flag that Aeron's Agrona library needs for memory access. */
   private static void refuseWithoutAccess() {
     if (!Object.class.getModule().isOpen("jdk.internal.misc", AeronPeer.class.getModule())) {
       throw new ContenderFailure(
@@ -201,8 +205,8 @@ public final class AeronPeer implements Contender {
   }
 
   /**
-   * Where a driver has its buffers: in memory, as Aeron itself does it by default, or the disk
-   * would write them too.
+   * Returns the directory for a driver's buffers. Prefers shared memory, as Aeron does by default,
+   * to avoid extra disk writes.
    */
   static String driverFolder(GroupSetup setup, String name) {
     Path directory = Path.of(setup.directory());
@@ -211,7 +215,7 @@ public final class AeronPeer implements Contender {
         : directory.resolve("driver-" + name).toString();
   }
 
-  /** What killed processes left behind in memory. */
+  /** Deletes the driver directories that killed processes left in shared memory. */
   @Override
   public void cleanUp(GroupSetup setup) {
     for (int node = 1; node <= setup.ports().size(); node++) {

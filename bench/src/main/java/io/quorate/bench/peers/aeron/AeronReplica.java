@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
-/** A member of an Aeron cluster in this process. It counts nothing that could be compared. */
+/** An in-process member of an Aeron cluster. It has no comparable counters. */
 final class AeronReplica implements Replica {
   private final CounterService service;
   private final List<AutoCloseable> parts = new ArrayList<>();
@@ -23,12 +23,12 @@ final class AeronReplica implements Replica {
     this.service = service;
   }
 
-  /** Hands over what it talks to the world through. */
+  /** Takes ownership of the media driver. */
   void driver(MediaDriver driver) {
     this.driver = driver;
   }
 
-  /** Hands over a part that is closed before those that came earlier. */
+  /** Takes ownership of a component. Components are closed in reverse order. */
   void part(AutoCloseable part) {
     parts.add(part);
   }
@@ -44,8 +44,8 @@ final class AeronReplica implements Replica {
   }
 
   /**
-   * Stops its driver first: a log that is closed with it running tells the followers that its end
-   * has come. Then stops the rest, beside whoever calls.
+   * Stops the driver, then the other components in the background. Closing the log while the driver
+   * runs would notify the followers.
    */
   @Override
   public CompletableFuture<Void> abort() {

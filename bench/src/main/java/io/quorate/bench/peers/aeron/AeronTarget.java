@@ -25,20 +25,20 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load on Aeron Cluster: one client of its own, which finds the leader and is told of a new
- * one, owned by one thread. A call that it did not take was surely not applied; one that it took
- * and that was not answered before another leader came, or in time, is unclear and not repeated,
- * since the cluster would not recognize it.
+ * Sends the load to Aeron Cluster through one client, which tracks the leader and is owned by one
+ * thread. A call that the client did not accept was not applied. An accepted call is indeterminate
+ * if it times out or the leader changes first. It is not retried, because the cluster does not
+ * deduplicate.
  */
 final class AeronTarget implements Target, EgressListener {
   private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
   private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSE_MILLIS_MAX = 20_000;
 
-  /** Longer than the cluster needs for another leader with its defaults. */
+  /** Longer than a failover with Aeron's default settings. */
   private static final long NEW_LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  /** So that answers are read between calls. */
+  /** Limits consecutive offers, so that responses are polled in between. */
   private static final int OFFERS_MAX = 64;
 
   private final GroupSetup setup;
@@ -53,7 +53,9 @@ final class AeronTarget implements Target, EgressListener {
   private long keptAlive;
   private volatile boolean closing;
 
-  /** A call on its way; its fields but for the answer are the owner's once it waits. */
+  /**
+   * A pending call. Once it is queued, only the owner thread uses fields other than {@code answer}.
+   */
   private static final class Call {
     private final byte kind;
     private final byte[] body;
@@ -134,7 +136,7 @@ final class AeronTarget implements Target, EgressListener {
     }
   }
 
-  /** A client with a session; null if it was closed before. */
+  /** Returns a connected client, or null if the target is closed first. */
   private @Nullable AeronCluster connected(String driver) {
     AeronCluster.Context context =
         new AeronCluster.Context()
@@ -171,7 +173,7 @@ final class AeronTarget implements Target, EgressListener {
     }
   }
 
-  /** Hands calls to the cluster, as many as it takes. */
+  /** Offers queued calls until the cluster applies back-pressure or the limit is reached. */
   private int offer(AeronCluster client) {
     int offered = 0;
     for (Call call = head(); call != null && offered < OFFERS_MAX; call = head()) {
@@ -187,7 +189,7 @@ final class AeronTarget implements Target, EgressListener {
     return offered;
   }
 
-  /** The call that is to go next; stays so until it is taken or refused. */
+  /** Returns the next call to send, which stays the same until it is accepted or refused. */
   private @Nullable Call head() {
     if (next == null) {
       next = waiting.poll();
@@ -217,7 +219,7 @@ final class AeronTarget implements Target, EgressListener {
     late.forEach(call -> call.unclear("no answer came in time"));
   }
 
-  /** Ends all that the cluster has taken. */
+  /** Fails all accepted calls as indeterminate. */
   private void giveUp(String why) {
     List<Call> all = new ArrayList<>(taken.values());
     taken.clear();
@@ -233,7 +235,7 @@ final class AeronTarget implements Target, EgressListener {
     }
   }
 
-  /** What the last leader took and did not answer, nobody will answer. */
+  /** Fails the calls that the previous leader accepted, because they will get no response. */
   @Override
   public void onNewLeader(long session, long term, int leader, String ingressEndpoints) {
     giveUp("another leader came before the answer");

@@ -16,9 +16,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The counters behind Aeron Cluster. It applies on one thread; others ask for the diary. */
+/** Adapts the counters to Aeron Cluster. One thread applies commands, and others read the diary. */
 final class CounterService implements ClusteredService {
-  /** How long a client that takes no answer holds up the others. */
+  /** Maximum time that a client which does not read its responses can block the others. */
   private static final long OFFER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final CounterMachine counters;
@@ -32,12 +32,14 @@ final class CounterService implements ClusteredService {
     this.counters = counters;
   }
 
-  /** Whether the service takes itself for that of the leader. */
+  /** Returns true if this replica considers itself the leader. */
   boolean leads() {
     return leads;
   }
 
-  /** Messages of clients applied so far, the same on all replicas at the same place of the log. */
+  /**
+   * Returns the number of client messages applied, which is equal on replicas at the same position.
+   */
   long applied() {
     return applied;
   }

@@ -6,13 +6,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * How calls and answers are written: the number of the call, 8 bytes, by which its answer is known;
- * in calls a byte with the kind; the body.
+ * The wire format of calls and responses: an 8-byte correlation ID, a type byte (calls only), and
+ * the body.
  */
 final class Message {
   static final byte COMMAND = 1;
 
-  /** Goes through the log as well, and changes nothing. */
+  /** A read-only query, which also goes through the log. */
   static final byte QUERY = 2;
 
   private static final int CALL_HEADER_BYTES = 9;

@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Aeron Cluster as a contender of the comparison, with its own defaults but for what
- * makes it durable. Loaded apart from our class path, together with its jars, when somebody asks
- * for it.
+ * Internal: Aeron Cluster as a contender, with its defaults except for durability and threading. It
+ * is loaded on demand in an isolated class loader.
  *
  * <p>Starting point: {@link io.quorate.bench.peers.aeron.AeronPeer}.
  */

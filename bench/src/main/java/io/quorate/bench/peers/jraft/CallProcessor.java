@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes calls of clients: commands into the log, queries after a read index. */
+/** Handles client calls. Appends commands to the log, and serves queries using ReadIndex. */
 final class CallProcessor implements RpcProcessor<Message> {
   private final Supplier<@Nullable Node> node;
   private final CounterStateMachine machine;

@@ -10,7 +10,7 @@ import io.quorate.bench.compare.CounterMachine;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The counters behind SOFAJRaft. It applies on one thread; reads come from others. */
+/** Adapts the counters to SOFAJRaft. One thread applies commands, and others read. */
 final class CounterStateMachine extends StateMachineAdapter {
   private final CounterMachine counters;
   private volatile long applied;
@@ -30,7 +30,7 @@ final class CounterStateMachine extends StateMachineAdapter {
         answer = counters.apply(command);
       }
       applied = entries.getIndex();
-      // Only the replica that took the command has somebody to answer.
+      // Only the replica that received the command has a caller to respond to.
       @Nullable Closure done = entries.done();
       if (done instanceof Write write) {
         write.answer(answer);
@@ -48,7 +48,7 @@ final class CounterStateMachine extends StateMachineAdapter {
     }
   }
 
-  /** Log index of the last command that was applied. */
+  /** Returns the log index of the last applied command. */
   long applied() {
     return applied;
   }

@@ -29,9 +29,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * SOFAJRaft over its own RPC (Bolt) and its log in RocksDB, which syncs by default. What differs
- * from its defaults: the queue of its RPC server is longer, or it refuses calls with a thousand
- * outstanding; calls travel as plain bytes; and RocksDB is the version that we use.
+ * SOFAJRaft with its own RPC (Bolt) and its RocksDB log, which syncs by default.
+ *
+ * <p>Three things differ from the defaults. The RPC server's queue is longer, because it would
+ * reject calls with a thousand outstanding. Calls are sent as plain bytes. RocksDB is the version
+ * that Quorate uses.
  */
 public final class JraftPeer implements Contender {
   private static final String QUEUE = "bolt.tp.queue";
@@ -44,10 +46,7 @@ public final class JraftPeer implements Contender {
         Message.class.getName(), new MessageSerializer());
   }
 
-  /**
-   * Bolt would set up log files of its own in the home folder; told not to, it says on the screen
-   * that it does not.
-   */
+  /** Stops Bolt from creating log files in the home directory, and hides its notice about that. */
   private static void muteBolt() {
     System.setProperty("sofa.middleware.log.disable", "true");
     PrintStream out = System.out;
@@ -64,7 +63,7 @@ public final class JraftPeer implements Contender {
     }
   }
 
-  /** Made by name, in the class loader of the library. */
+  /** Called by reflection, in the library's class loader. */
   public JraftPeer() {}
 
   @Override
@@ -110,7 +109,9 @@ public final class JraftPeer implements Contender {
     return new JraftReplica(service, raft, machine);
   }
 
-  /** Its registry of nodes lasts as long as the process: a group of its own for each run. */
+  /**
+   * Returns a unique group name for each run, because SOFAJRaft's node registry is process-wide.
+   */
   private static String group(GroupSetup setup) {
     return "compare" + Integer.toHexString(setup.directory().hashCode());
   }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
-/** A SOFAJRaft node in this process. It counts nothing that could be compared. */
+/** An in-process SOFAJRaft node. It has no comparable counters. */
 final class JraftReplica implements Replica {
   private final RaftGroupService service;
   private final Node node;
@@ -34,8 +34,8 @@ final class JraftReplica implements Replica {
   }
 
   /**
-   * Cuts its connections first: a leader that is shut down with them open asks a follower to stand
-   * for election at once. Then stops the rest, beside whoever calls.
+   * Closes the connections, then stops the node in the background. A leader that shuts down while
+   * connected would ask a follower to start an election immediately.
    */
   @Override
   public CompletableFuture<Void> abort() {
@@ -51,7 +51,7 @@ final class JraftReplica implements Replica {
     try {
       service.shutdown();
     } catch (RejectedExecutionException e) {
-      // It could not ask a follower to stand; now that it is no leader, it does not try again.
+      // The leadership transfer failed. The node has stepped down, so a second shutdown skips it.
       service.shutdown();
     }
     try {

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load on SOFAJRaft: calls go to the leader over its own RPC client. A call that was surely not
- * taken, because the replica does not lead or cannot be reached, is sent to another one; a call of
- * which nobody knows is not repeated, since SOFAJRaft has no sessions that would recognize it.
+ * Sends the load to the SOFAJRaft leader through its RPC client. A call is retried on another
+ * replica if the first is not the leader or is unreachable. A call with an unknown outcome is not
+ * retried, because SOFAJRaft has no sessions to deduplicate it.
  */
 final class JraftTarget implements Target {
   private static final long CALL_MILLIS_MAX = 10_000;
@@ -30,7 +30,7 @@ final class JraftTarget implements Target {
   private final List<Endpoint> members;
   private final ScheduledExecutorService retries;
 
-  /** Place in {@code members} of the one that is asked. */
+  /** Index of the presumed leader in {@code members}. */
   private volatile int leader;
 
   JraftTarget(RpcClient client, List<Endpoint> members) {
@@ -57,7 +57,7 @@ final class JraftTarget implements Target {
     retries.shutdownNow();
   }
 
-  /** One call until it is answered, unclear, or out of time. */
+  /** One call, retried until it succeeds, becomes indeterminate or times out. */
   private final class Call {
     private final Message message;
     private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -93,7 +93,7 @@ final class JraftTarget implements Target {
     private void onEnd(int asked, @Nullable Object result, @Nullable Throwable failure) {
       if (!(result instanceof Message response)) {
         leader = other(asked);
-        // Whoever waits calls again at once, and connecting must not block the network's threads.
+        // The callback sends the next call, and connecting must not block a network thread.
         retries.execute(() ->
             answer.completeExceptionally(
                 new Indeterminate("the connection gave no answer: " + failure)));
@@ -128,7 +128,7 @@ final class JraftTarget implements Target {
       var unused = retries.schedule(this::ask, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Whoever finds out first moves on; the others follow. */
+    /** Returns the next replica to try, unless another call has already switched to one. */
     private int other(int asked) {
       int now = leader;
       return now != asked ? now : (asked + 1) % members.size();

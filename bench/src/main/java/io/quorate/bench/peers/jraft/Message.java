@@ -6,29 +6,26 @@ import java.io.Serial;
 import java.io.Serializable;
 import java.util.Arrays;
 
-/**
- * A call or its answer on the wire: one byte that says what it is, and the bytes of the command,
- * the query or the answer.
- */
+/** A call or response on the wire: a type byte followed by the command, query or result. */
 final class Message implements Serializable {
   @Serial private static final long serialVersionUID = 1L;
 
   /** A command. */
   static final byte WRITE = 1;
 
-  /** A query to be answered from the state that includes every acknowledged command. */
+  /** A linearizable query. */
   static final byte READ = 2;
 
   /** The state machine's answer. */
   static final byte ANSWER = 3;
 
-  /** Not done: another replica leads; the body is its address, empty if it is not known. */
+  /** Rejected by a non-leader. The body is the leader's address, or empty if unknown. */
   static final byte NOT_LEADER = 4;
 
-  /** Not done, and will not be: too much to do. */
+  /** Rejected because of overload. The call will not be applied. */
   static final byte BUSY = 5;
 
-  /** Nobody knows whether it was done or will be; the body says why. */
+  /** The outcome is unknown. The body gives the reason. */
   static final byte UNCLEAR = 6;
 
   private final byte kind;

@@ -9,7 +9,7 @@ import com.alipay.remoting.rpc.ResponseCommand;
 import com.alipay.remoting.rpc.protocol.RpcRequestCommand;
 import com.alipay.remoting.rpc.protocol.RpcResponseCommand;
 
-/** Bytes as they are instead of reflection on objects: what a user who wants speed would do. */
+/** Sends raw bytes instead of using reflective serialization, as a tuned application would. */
 final class MessageSerializer extends DefaultCustomSerializer {
   @Override
   public <T extends RequestCommand> boolean serializeContent(T request, InvokeContext context) {

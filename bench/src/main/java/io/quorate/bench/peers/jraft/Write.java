@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A command on its way through the log, and who waits for its answer. */
+/** The completion callback of a command, which responds to its caller. */
 final class Write implements Closure {
   private final RpcContext caller;
   private byte @Nullable [] answer;
@@ -35,7 +35,7 @@ final class Write implements Closure {
     if (status.getRaftError() == RaftError.EBUSY) {
       return new Message(Message.BUSY, new byte[0]);
     }
-    // A leader that stepped down says the same of what it never logged and of what it had logged.
+    // A leader that stepped down returns the same error whether or not it logged the command.
     return new Message(Message.UNCLEAR, String.valueOf(status).getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -11,7 +11,9 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** The counters behind Ratis. Its updater applies one entry at a time; queries come from others. */
+/**
+ * Adapts the counters to Ratis. Its updater thread applies entries, and other threads run queries.
+ */
 final class CounterStateMachine extends BaseStateMachine {
   private final CounterMachine counters;
 

@@ -29,17 +29,18 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
 /**
- * Apache Ratis over its own gRPC and its own segmented log. Its log syncs by default. What differs
- * from its defaults: reads are made linearizable, and its client may have as many calls outstanding
- * as the load wants (100 by default, beyond which it blocks).
+ * Apache Ratis with its own gRPC transport and segmented log, which syncs by default.
+ *
+ * <p>Two settings differ from the defaults. Reads are linearizable, and the client allows as many
+ * outstanding calls as the load needs. By default, it blocks beyond 100.
  */
 public final class RatisPeer implements Contender {
   private static final int OUTSTANDING_DEFAULT = 100;
 
-  /** Its gRPC talks to the JDK's logging, which talks to the screen; kept, or the level is lost. */
+  /** The console logger of Ratis's gRPC. A strong reference keeps its level from being lost. */
   private static final Logger ITS_GRPC = Logger.getLogger("org.apache.ratis.thirdparty");
 
-  /** Made by name, in the class loader of the library. */
+  /** Called by reflection, in the library's class loader. */
   public RatisPeer() {
     ITS_GRPC.setLevel(Level.OFF);
   }
@@ -104,7 +105,7 @@ public final class RatisPeer implements Contender {
     for (String address : setup.addresses()) {
       peers.add(RaftPeer.newBuilder().setId("n" + (peers.size() + 1)).setAddress(address).build());
     }
-    // Groups of former runs in the same process have other directories.
+    // The directory makes the ID unique among the runs in this process.
     UUID id = UUID.nameUUIDFromBytes(setup.directory().getBytes(StandardCharsets.UTF_8));
     return RaftGroup.valueOf(RaftGroupId.valueOf(id), peers);
   }

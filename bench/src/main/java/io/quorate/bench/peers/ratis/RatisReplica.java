@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/** A Ratis server in this process. It counts nothing that could be compared. */
+/** An in-process Ratis server. It has no comparable counters. */
 final class RatisReplica implements Replica {
   private final RaftServer server;
   private final RaftGroupId group;
@@ -43,8 +43,9 @@ final class RatisReplica implements Replica {
   }
 
   /**
-   * Cuts its connections first, so that it can neither tell its followers nor answer its clients;
-   * then stops the rest. Ratis has nothing more abrupt within a process, and waits in both.
+   * Closes the connections first, so that the server cannot notify followers or respond to clients,
+   * and then stops it. Ratis has no more abrupt in-process stop. Both steps block, so they run in
+   * the background.
    */
   @Override
   public CompletableFuture<Void> abort() {
@@ -60,7 +61,7 @@ final class RatisReplica implements Replica {
     try {
       part.close();
     } catch (Exception e) {
-      // What is given up need not end well.
+      // Errors do not matter during an abort.
     }
   }
 }

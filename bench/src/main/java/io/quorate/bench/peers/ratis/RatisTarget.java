@@ -12,8 +12,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 
 /**
- * The load on Ratis through one of its clients, which finds the leader, and repeats calls that the
- * servers recognize as repeated.
+ * Sends the load through a Ratis client, which finds the leader and retries calls. The servers
+ * deduplicate retries.
  */
 final class RatisTarget implements Target {
   private final RaftClient client;
@@ -36,7 +36,7 @@ final class RatisTarget implements Target {
     return reply.thenApply(each -> {
       Message message = each.getMessage();
       if (!each.isSuccess() || message == null) {
-        // Its client gives no call up before the outcome is unclear.
+        // By the time the Ratis client gives up, the outcome is unknown.
         throw new CompletionException(
             new Indeterminate("Ratis did not say what became of the call"));
       }

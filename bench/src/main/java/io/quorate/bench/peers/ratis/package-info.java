@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Apache Ratis as a contender of the comparison, with its own defaults. Loaded apart from
- * our class path, together with its jars, when somebody asks for it.
+ * Internal: Apache Ratis as a contender, mostly with its defaults. It is loaded on demand in an
+ * isolated class loader.
  *
  * <p>Starting point: {@link io.quorate.bench.peers.ratis.RatisPeer}.
  */
