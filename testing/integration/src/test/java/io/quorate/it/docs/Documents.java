@@ -19,6 +19,9 @@ public final class Documents {
   /** The README inside the release archive. */
   static final String ARCHIVE_README = "cli/src/dist/README.md";
 
+  /** The page with the complete example program. */
+  static final String GETTING_STARTED = "docs/getting-started.md";
+
   private Documents() {}
 
   /** Returns the Markdown pages for users and the sample configurations, which have comments. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's program on the module path and from one merged jar, without Maven. */
+/** Runs the getting-started program on the module path and from one merged jar, without Maven. */
 @Tag("full")
 final class PackagingTest {
   private static final String PAGE = "docs/packaging.md";
@@ -51,7 +51,8 @@ final class PackagingTest {
       jars.add(Files.isDirectory(built) ? jar(module, built) : built.toString());
     }
     String program =
-        Documents.codeBlock("README.md", "class Accounts").replace(":7301", ":" + FreePorts.one());
+        Documents.codeBlock(Documents.GETTING_STARTED, "class Accounts")
+            .replace(":7301", ":" + FreePorts.one());
     Path source =
         Files.writeString(directory.resolve("Accounts.java"), "package example;" + program);
     Path descriptor =

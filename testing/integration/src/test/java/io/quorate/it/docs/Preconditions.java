@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Preconditions implements AutoCloseable {
   private static final String OPERATING = "docs/operating.md";
+  private static final String SECURITY = "docs/operating/security.md";
   private static final String TESTING = "docs/testing-your-state-machine.md";
   private static final Pattern NEEDS_GROUP =
       Pattern.compile("\\./quorate (kv|status|admin (?!restore|verify|effects)).*");
@@ -89,8 +90,8 @@ final class Preconditions implements AutoCloseable {
   }
 
   private void writeAccessFiles() throws IOException {
-    String hash = shell.run(Documents.codeBlock(OPERATING, "openssl req"));
-    String orders = Documents.codeBlock(OPERATING, "tokens {");
+    String hash = shell.run(Documents.codeBlock(SECURITY, "openssl req"));
+    String orders = Documents.codeBlock(SECURITY, "tokens {");
     shell.write(
         "orders.conf",
         orders.replaceAll("\\p{XDigit}{64}", hash.replaceAll("(?s).*(\\p{XDigit}{64}).*", "$1")));
@@ -106,7 +107,7 @@ final class Preconditions implements AutoCloseable {
 
   private void writeAccountsProject(boolean withTest) throws IOException {
     checkout.build(Checkout.INSTALL);
-    String pom = Documents.codeBlock("README.md", "<project");
+    String pom = Documents.codeBlock(Documents.GETTING_STARTED, "<project");
     if (withTest) {
       int end = pom.lastIndexOf("</dependencies>");
       pom =
@@ -119,7 +120,9 @@ final class Preconditions implements AutoCloseable {
           "src/test/java/AccountsTest.java", Documents.codeBlock(TESTING, "class AccountsTest"));
     }
     shell.write("pom.xml", pom);
-    shell.write("src/main/java/Accounts.java", Documents.codeBlock("README.md", "class Accounts"));
+    shell.write(
+        "src/main/java/Accounts.java",
+        Documents.codeBlock(Documents.GETTING_STARTED, "class Accounts"));
   }
 
   private boolean exists(String file) {
