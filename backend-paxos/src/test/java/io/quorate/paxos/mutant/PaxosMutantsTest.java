@@ -32,7 +32,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.onlyOwnNeeds(),
             DamagedLogStoriesTest.class,
             "aLeaderThatCannotFeedLetsAnotherLead",
-            "the newcomer is fed"),
+            "the new member has caught up"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             CompactionTest.class,
@@ -230,6 +230,6 @@ final class PaxosMutantsTest implements MutantSuite {
             MemberMutants.learnersVote(),
             PaxosScenariosTest.class,
             "learnersHaveNoVote",
-            "known to one voter of three"));
+            "only one of three voters has the entry"));
   }
 }

@@ -36,7 +36,7 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.onlyOwnNeeds(),
             DamagedLogStoriesTest.class,
             "aLeaderThatCannotFeedLetsAnotherLead",
-            "the newcomer is fed"),
+            "the new member has caught up"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             SnapshotTest.class,
@@ -47,19 +47,22 @@ final class RaftMutantsTest implements MutantSuite {
             RepairTest.class,
             "aSnapshotNamesTheMembersOfADamagedEntry",
             "the members of the snapshot"),
-        member(MemberMutants.learnersVote(), "learnersHaveNoVote", "known to one voter of three"),
+        member(
+            MemberMutants.learnersVote(),
+            "learnersHaveNoVote",
+            "only one of three voters has the entry"),
         member(
             MemberMutants.removedGoesOn(),
             "whoWasRemovedDisturbsNobody",
-            "it hears that it was removed"),
+            "the removed replica stops"),
         member(
             RaftMutants.oldVotersNotAsked(),
             "nothingIsDecidedWithoutTheOldVoters",
-            "two of three old voters are away"),
+            "without a quorum of the old voters"),
         member(
             RaftMutants.newVotersNotAsked(),
             "nothingIsDecidedWithoutTheNewVoters",
-            "known to one of three new voters"),
+            "without a quorum of the new voters"),
         member(
             RaftMutants.configuredAtApply(),
             "aRestartBringsNoOldVotersBack",

@@ -34,7 +34,7 @@ final class DisasterMutantsTest implements MutantSuite {
             SourceMutant.named("keep the founders of a restored group in the first term")
                 .replace(Group.class, "if (view < VIEWS ||", "if (true ||"),
             new MutantCase.Worlds(Histories.class, 1, 10),
-            "not within"));
+            "timed out after"));
     return all;
   }
 }

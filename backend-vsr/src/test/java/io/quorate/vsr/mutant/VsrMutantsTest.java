@@ -81,7 +81,9 @@ final class VsrMutantsTest implements MutantSuite {
             "theLogBehindASentSnapshotIsKept",
             "what n3 needs next"),
         member(
-            MemberMutants.allVotersGoAtOnce(), "theOnlyVoterIsReplaced", "the only voter has gone"),
+            MemberMutants.allVotersGoAtOnce(),
+            "theOnlyVoterIsReplaced",
+            "the original voter is removed"),
         story(
             MemberMutants.snapshotNamesNobody(),
             DamageTest.class,
@@ -92,11 +94,14 @@ final class VsrMutantsTest implements MutantSuite {
             DamageTest.class,
             "whoCannotReadTheMembersBeginsNoView",
             "StartView"),
-        member(MemberMutants.learnersVote(), "learnersHaveNoVote", "known to one voter of three"),
+        member(
+            MemberMutants.learnersVote(),
+            "learnersHaveNoVote",
+            "only one of three voters has the entry"),
         member(
             MemberMutants.removedGoesOn(),
             "whoWasRemovedDisturbsNobody",
-            "it hears that it was removed"),
+            "the removed replica stops"),
         member(
             VsrMutants.oldVotersNotAsked(),
             "nothingIsDecidedWithoutTheOldVoters",
@@ -104,7 +109,7 @@ final class VsrMutantsTest implements MutantSuite {
         member(
             VsrMutants.newVotersNotAsked(),
             "nothingIsDecidedWithoutTheNewVoters",
-            "known to one of three new voters"),
+            "without a quorum of the new voters"),
         member(
             VsrMutants.preparedBehindOtherVoters(),
             "nothingFollowsTheLastOpOfTheOldVoters",

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Internal: Whole-product tests. */
+/** Internal: Integration tests. */
 @NullMarked
 package io.quorate.it;
 

@@ -22,27 +22,30 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every {@link MessageCodec} owes: messages come back as they were, are read and written as
- * version 1 did, and rubbish is refused. A test class of a codec names its messages; JUnit runs the
- * rest. What version 1 wrote stands beside the test class, in {@code messages-v1.txt}: name and
- * number of each message, its head, its attachments, in hex.
+ * The tests that every {@link MessageCodec} must pass: round trips, compatibility with version 1,
+ * and rejection of malformed input.
+ *
+ * <p>The version 1 encodings are in the resource {@code messages-v1.txt} in the package of the test
+ * class. It lists the number and name of each message, then its header and attachments in hex.
  *
  * @param <M> the sealed interface of the messages
  */
 public interface CodecContract<M extends ProtocolMessage> {
-  /** File of the golden bytes. */
+  /** The name of the resource that holds the expected encodings. */
   String GOLDEN = "messages-v1.txt";
 
-  /** The codec under test. */
+  /** Returns the codec under test. */
   MessageCodec codec();
 
-  /** The sealed interface of the messages. */
+  /** Returns the sealed interface of the messages. */
   Class<M> kind();
 
-  /** At least one message of every kind, always the same, in the order of the golden file. */
+  /**
+   * Returns a fixed list with at least one message of each type, in the order of the golden file.
+   */
   List<M> messages();
 
-  /** What of a message travels by reference; empty if nothing does. */
+  /** Returns the byte arrays of a message that the codec must attach without copying, if any. */
   List<byte[]> attached(M message);
 
   @Test
@@ -69,7 +72,7 @@ public interface CodecContract<M extends ProtocolMessage> {
         : Stream.of(kind);
   }
 
-  /** What version 1 wrote is still read, and still written. */
+  /** Checks that both encoding and decoding match the bytes that version 1 wrote. */
   @Test
   default void oldBytesStillDecode() throws IOException, MalformedMessage {
     Map<String, WireMessage> golden = golden();
@@ -127,7 +130,7 @@ public interface CodecContract<M extends ProtocolMessage> {
     return golden;
   }
 
-  /** Whatever arrives, the answer is a message or a refusal, never another exception. */
+  /** Checks that decoding corrupt input throws no exception other than {@link MalformedMessage}. */
   @Test
   default void garbageIsRefused() {
     Random random = new Random(11);
@@ -149,21 +152,21 @@ public interface CodecContract<M extends ProtocolMessage> {
     assertThat(refused).isGreaterThan(1000);
   }
 
-  /** A kind of message that this release does not know is refused by name. */
+  /** Checks that an unknown message type is rejected with a specific error. */
   @Test
   default void unknownKindsAreRefused() {
     byte[] future = {(byte) 0xfa, 0x07, 0x00}; // field 127, an empty message
     assertRefused(future, List.of(), "unknown to this release");
   }
 
-  /** That bytes are no message, and why. */
+  /** Asserts that decoding these bytes fails with an error that contains the given text. */
   default void assertRefused(byte[] head, List<byte[]> attachments, String why) {
     assertThatThrownBy(() -> codec().decode(new WireMessage(head, attachments)))
         .isInstanceOf(MalformedMessage.class)
         .hasMessageContaining(why);
   }
 
-  /** That a message which no sound replica sends is refused, and why. */
+  /** Asserts that decoding an invalid message fails with an error that contains the given text. */
   default void assertRefused(M message, String why) {
     WireMessage wire = codec().encode(message);
     assertRefused(wire.head(), wire.attachments(), why);

@@ -34,7 +34,7 @@ public abstract class DamagedLogContract {
   final LogFixture log = LogFixture.empty();
   @AutoClose LogDisk disk;
 
-  /** A fresh, empty disk; closed by the test. */
+  /** Returns a new, empty disk, which the test closes. */
   protected abstract LogDisk disk() throws IOException;
 
   @BeforeEach
@@ -57,10 +57,10 @@ public abstract class DamagedLogContract {
           assertCutShort(store, 1, 9, log.entries(1, 4), faulty(log, 5));
           assertCutShort(store, 5, 5, List.of(), faulty(log, 5));
           LogStoreContract.assertSame(store.read(6, 9, 1 << 20), log.entries(6, 9));
-          // A read whose bytes end before the damage does not meet it.
+          // A read that reaches its byte limit before the damaged entry succeeds.
           LogStoreContract.assertSame(store.read(1, 9, 1), log.entries(1, 1));
         }
-        // Also where the damaged entry is not among those that are handed out.
+        // Recovery also detects a damaged entry outside the tail that it returns.
         try (LogStore store = disk.open()) {
           DurableState state = store.recover(null, 1);
           assertFaulty(state, log, 5);
@@ -78,7 +78,7 @@ public abstract class DamagedLogContract {
       DurableState state = store.recover(null, 1 << 20);
       assertFaulty(state, log, 9);
       assertThat(state.tail()).isEmpty();
-      // The next entry links to it all the same.
+      // New entries can still be appended after the faulty entry.
       store.write(List.of(log.append(log.random(3, 2, 50))));
     }
     try (LogStore store = disk.open()) {
@@ -178,7 +178,9 @@ public abstract class DamagedLogContract {
     assertFaulty(recovered(disk), log);
   }
 
-  /** What takes the place of a repaired entry is not mistaken for it, and not mended by it. */
+  /**
+   * Checks that an old repair never applies to a different entry written later to the same slot.
+   */
   @Test
   public void aRepairDoesNotOutliveItsEntry() throws IOException {
     write(disk, log, log.random(1, 9, 200));
@@ -238,7 +240,7 @@ public abstract class DamagedLogContract {
     }
   }
 
-  /** The revived log is longer than the lost one, as long, or shorter. */
+  /** Covers a rolled-back log that is longer than, equal to, and shorter than the lost log. */
   @Test
   public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
     for (int replacements : new int[] {1, 4, 7}) {
@@ -258,7 +260,9 @@ public abstract class DamagedLogContract {
     }
   }
 
-  /** The lost writes had also compacted the log, behind a snapshot that is still there. */
+  /**
+   * Covers lost writes that also compacted the log up to a snapshot, where the snapshot survives.
+   */
   @Test
   public void aLostTruncationMakesTheHeadUncertainBesideANewerSnapshot() throws IOException {
     for (long snapshotSlot : new long[] {7, 12}) {
@@ -279,7 +283,10 @@ public abstract class DamagedLogContract {
     }
   }
 
-  /** Checks that two starts in a row find the old log, the newest hard state, and the loss. */
+  /**
+   * Asserts that two consecutive starts recover the old log, the latest hard state and an uncertain
+   * head.
+   */
   private static void assertRevived(
       LogDisk disk, @Nullable SnapshotRef snapshot, LogFixture old, byte[] hardState)
       throws IOException {
@@ -300,7 +307,7 @@ public abstract class DamagedLogContract {
     }
   }
 
-  /** What a store tells of these slots of a log if their entries are damaged. */
+  /** Returns the faulty slots that a store must report if the given entries are damaged. */
   public static List<FaultySlot> faulty(LogFixture log, long... slots) {
     List<FaultySlot> faulty = new ArrayList<>();
     for (long slot : slots) {
@@ -311,7 +318,7 @@ public abstract class DamagedLogContract {
     return faulty;
   }
 
-  /** The state is that of the whole log, and these slots of it are faulty. */
+  /** Asserts that the recovered state matches the log, and that exactly these slots are faulty. */
   private static void assertFaulty(DurableState state, LogFixture log, long... slots) {
     assertThat(state.faulty()).isEqualTo(faulty(log, slots));
     assertThat(state.head()).isEqualTo(LogHead.of(log.entry(log.lastSlot())));

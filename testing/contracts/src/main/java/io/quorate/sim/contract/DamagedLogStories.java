@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Stories of a damaged log in a group of three. */
+/** Log corruption scenarios for a group of three replicas. */
 public final class DamagedLogStories {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final long ROTTEN = 5;
@@ -26,8 +26,9 @@ public final class DamagedLogStories {
   private DamagedLogStories() {}
 
   /**
-   * The leader has applied an entry that rots, and the others have only snapshots of it. A quiet
-   * group may take weeks until the leader's next snapshot, which a newcomer must not wait for.
+   * Checks that a leader transfers leadership if a new member needs an entry that is corrupt on the
+   * leader and compacted on the followers. The new member cannot wait for the leader's next
+   * snapshot, which may take weeks in an idle group.
    *
    * @param s a group whose replicas take snapshots independently and only on request, and keep
    *     almost none of the log in memory or before a snapshot
@@ -42,14 +43,14 @@ public final class DamagedLogStories {
     s.until(
         () -> followers.stream().allMatch(node -> node.disk().base().slot() > ROTTEN),
         SOON,
-        "the others keep a snapshot in the place of the entry");
+        "the followers have compacted the entry");
     assertThat(old.disk().rotEntry(ROTTEN, 900)).isTrue();
 
     s.happens("add-learner n4");
 
     SimNode newcomer = s.cluster().node(NodeId.of("n4"));
     long committed = old.commitSlot();
-    s.until(() -> newcomer.commitSlot() >= committed, SOON, "the newcomer is fed");
+    s.until(() -> newcomer.commitSlot() >= committed, SOON, "the new member has caught up");
     assertThat(s.leader()).isNotSameAs(old);
     s.check();
   }
@@ -88,13 +89,13 @@ public final class DamagedLogStories {
     s.until(
         () -> s.cluster().nodes().stream().allMatch(node -> node.disk().damaged().isEmpty()),
         SOON,
-        "all disks are whole again");
+        "all disks are repaired");
     s.check();
     assertThat(s.count("node.halted by storage")).isZero();
     assertThat(s.count("disk.start refused")).isZero();
   }
 
-  /** Returns the default limits with other settings for snapshots and the log in memory. */
+  /** Returns the default limits with custom settings for snapshots and the log cache. */
   public static RuntimeLimits limits(long snapshotEveryLogBytes, int kept, long tailBytesMax) {
     RuntimeLimits d = RuntimeLimits.DEFAULT;
     return new RuntimeLimits(
@@ -150,7 +151,7 @@ public final class DamagedLogStories {
       assertThat(roleOf(node)).isEqualTo(Role.RECOVERING);
     }
     s.heal();
-    s.until(() -> roleOf(node) == Role.FOLLOWER, SOON, "it recovers from its peers");
+    s.until(() -> roleOf(node) == Role.FOLLOWER, SOON, "the replica has recovered from its peers");
     s.puts(2, 1, 10);
     s.check();
 

@@ -71,10 +71,10 @@ final class DisasterClients {
   }
 
   /**
-   * Notes that a new group has replaced a lost one.
+   * Records that a new group has replaced a lost one.
    *
    * @param kept the words that the recovery must have preserved
-   * @param floor where the new group's indexes continue
+   * @param floor the index above which the new group continues
    */
   void recovered(SimCluster lost, NavigableMap<Long, String> kept, long floor) {
     lostIndex = Math.max(lostIndex, lost.oracle().lastIndex());
@@ -106,7 +106,7 @@ final class DisasterClients {
           for (String word : words) {
             int times = Collections.frequency(found, word);
             if (times != 1) {
-              world.fail("the acknowledged write " + word + " is there " + times + " times");
+              world.fail("the acknowledged write " + word + " occurs " + times + " times");
             }
           }
         });
@@ -119,7 +119,7 @@ final class DisasterClients {
           event = watch.next(Duration.ZERO)) {
         Long cut = cuts.ceiling(watchPosition);
         if (cut != null && event.index() > cut) {
-          world.fail("a watch continues across the cut at index " + cut + " without an error");
+          world.fail("a watch continues across the recovery at index " + cut + " without an error");
         }
         watchPosition = event.index() + 1;
       }

@@ -8,10 +8,7 @@ import io.quorate.sim.cluster.SimBackend;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Restores and forced recoveries with clients that outlive them, see {@link Disasters}. A test
- * class of a backend names the backend; JUnit runs the rest.
- */
+/** Tests restores and forced recoveries while clients keep running. See {@link Disasters}. */
 public interface DisasterStories {
 
   /** Returns the backend under test. */
@@ -22,7 +19,7 @@ public interface DisasterStories {
     return null;
   }
 
-  /** Runs a few seeds, or as many as {@code -Dquorate.disasters} says. */
+  /** Runs three seeds, or the number given by {@code -Dquorate.disasters}. */
   @Test
   default void noTokenIsReusedAndNoLaterWriteIsLost() {
     long recoveries = 0;

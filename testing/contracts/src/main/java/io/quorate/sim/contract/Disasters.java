@@ -37,10 +37,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A random history of disasters. A group works and is backed up, is lost, and is recovered from any
- * earlier backup or from one survivor, seconds or decades later; then the same happens to the
- * recovered group. The clients run all the time. Recovery uses the classes of {@code
- * io.quorate.core.recovery}, like the command line, and each group has an oracle of its own.
+ * Simulates a random sequence of disasters and recoveries. A group runs, is backed up, and is lost.
+ * Seconds or decades later, it is recovered from any earlier backup or from one surviving replica,
+ * and the cycle repeats. The clients run throughout.
+ *
+ * <p>Recovery uses {@code io.quorate.core.recovery}, as the command line does. Each group has its
+ * own oracle.
  */
 public final class Disasters {
   private static final int DISASTERS = 4;
@@ -95,9 +97,10 @@ public final class Disasters {
   }
 
   /**
-   * Runs the history of a seed, and returns its world: {@link World#failure} is null if it passed.
+   * Runs the simulation for a seed.
    *
    * @param bucketRestore null for a backend that keeps its log on the replicas' disks
+   * @return the finished simulation, whose {@link World#failure} is null if it passed
    */
   public static World run(SimBackend backend, @Nullable BucketRestore bucketRestore, long seed) {
     Disasters history = new Disasters(backend, bucketRestore, seed);
@@ -110,7 +113,7 @@ public final class Disasters {
     } catch (GroupLife.Failed e) {
       history.world.fail(String.valueOf(e.getMessage()));
     } catch (Backend.CannotRecover e) {
-      history.world.fail("the recovery is refused: " + e.getMessage());
+      history.world.fail("the recovery was rejected: " + e.getMessage());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -164,10 +167,10 @@ public final class Disasters {
       }
     }
     group.nodes().forEach(SimNode::crash);
-    life.run(SECOND / 10); // the last answers arrive
+    life.run(SECOND / 10); // deliver in-flight responses
     skippedSeconds += random.chance(0.5) ? 0 : random.logBetween(1, YEARS_30);
     long second = wallSecond() + 1;
-    life.until(() -> wallSecond() >= second, "the second of the recovery begins");
+    life.until(() -> wallSecond() >= second, "the wall clock reaches the recovery time");
     if (force) {
       force(survivor, operatorSecond(second, true));
     } else {
@@ -177,8 +180,9 @@ public final class Disasters {
   }
 
   /**
-   * Sometimes returns a time long before all data. Then only the tokens of the group that wrote the
-   * data are sure to be exceeded, so the backups of earlier groups are not used afterwards.
+   * Returns the time on the operator's clock, which is sometimes far behind. In that case, recovery
+   * only guarantees fencing tokens above those of the group that wrote the data, so earlier backups
+   * are discarded.
    */
   private long operatorSecond(long second, boolean ofLastGroup) {
     if (!ofLastGroup || !random.chance(0.2)) {
@@ -233,7 +237,9 @@ public final class Disasters {
     replaceGroup(next, clients.wordsUpTo(lastCommittedIndex(log)), start.floor());
   }
 
-  /** Returns the last index up to which a survivor's log is that of the lost group. */
+  /**
+   * Returns the last index at which a survivor's log matches the committed log of the lost group.
+   */
   private long lastCommittedIndex(List<Entry> log) {
     long index = 0;
     for (Entry entry : log) {

@@ -61,7 +61,7 @@ public interface DivergenceContract {
     broken.expectHaltWithoutRestart();
     group.deploy(broken, Code.THROWS);
     group.until(
-        "it halts, or has installed a correct snapshot",
+        "the replica halts or installs a correct snapshot",
         () -> broken.haltReason() != null || SumGroup.machineOf(broken).sum() == 8);
     group.deploy(broken, Code.VERSION_1);
     group.awaitHealthy(8);
@@ -104,7 +104,9 @@ public interface DivergenceContract {
     group.breakReplica(broken, Code.CHANGED_RULE);
     group.add(TRIGGER);
     leader.order(new AdminCommand.TransferLeadership(broken.id()));
-    group.until("it leads or halts", () -> broken.isLeader() || !broken.isLive());
+    group.until(
+        "the diverged replica becomes leader or halts",
+        () -> broken.isLeader() || !broken.isLive());
     assertThat(group.read()).as("the sum that a client reads").isEqualTo(8);
     assertThat(group.awaitHalt(broken)).contains("diverged");
   }
@@ -219,7 +221,7 @@ public interface DivergenceContract {
     SimNode first = group.follower(0);
     group.deploy(first, Code.VERSION_2);
     group.leader().order(new AdminCommand.TransferLeadership(first.id()));
-    group.until("the new code leads", first::isLeader);
+    group.until("the upgraded replica is the leader", first::isLeader);
     group.run(Duration.ofSeconds(2));
     group.add(1);
     SimNode last = group.follower(1);

@@ -11,17 +11,14 @@ import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * What a group of three makes of full disks, whatever majority it counts. Each story is told to a
- * group that has just begun to follow a leader.
- */
+/** Disk-full scenarios. Each takes a group of three replicas that has just elected a leader. */
 public final class FullDiskStories {
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final Duration LONG = Duration.ofSeconds(30);
 
   private FullDiskStories() {}
 
-  /** A leader whose disk is full lets one lead whose disk is not, and writes go on. */
+  /** Checks that a leader with a full disk transfers leadership, and that writes continue. */
   public static void aFullLeaderHandsOver(Scenario s) {
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
@@ -37,7 +34,10 @@ public final class FullDiskStories {
     s.check();
   }
 
-  /** A follower whose disk is full costs the others nothing, and catches up once it has room. */
+  /**
+   * Checks that a follower with a full disk does not block the group, and catches up once it has
+   * free space.
+   */
   public static void aFullFollowerSlowsNobody(Scenario s) {
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
@@ -51,11 +51,11 @@ public final class FullDiskStories {
     assertThat(s.count("leader.elected")).isEqualTo(elections);
     assertThat(full.disk().lastSlot()).isLessThan(leader.disk().lastSlot() - 20);
     s.run(LONG);
-    s.untilEqual(); // without anybody's help
+    s.untilEqual(); // needs no operator action
     s.check();
   }
 
-  /** A full disk is replaced: what its replica last said of it counts for the new one no more. */
+  /** Checks that replication to a follower resumes after its full disk is replaced. */
   public static void aFullDiskThatIsReplacedIsFedAgain(Scenario s) {
     s.puts(1, 20, 2_000);
     SimNode full = s.follower(1);
@@ -70,7 +70,10 @@ public final class FullDiskStories {
     s.check();
   }
 
-  /** With all disks full reads are served, also after a restart of all; then writes go on. */
+  /**
+   * Checks that reads succeed while all disks are full, even after all replicas restart, and that
+   * writes resume once space is freed.
+   */
   public static void allFullServeReads(Scenario s) {
     s.await(s.client(1).put(1, 10));
     s.happens("fill-disk n1+n2+n3");
@@ -84,16 +87,18 @@ public final class FullDiskStories {
     assertThat(healthOf(s.leader())).contains("disk is full");
     List.copyOf(s.cluster().nodes()).forEach(s::crash);
     List.copyOf(s.cluster().nodes()).forEach(s::restart);
-    s.until(() -> s.cluster().leader() != null, SOON, "votes are possible");
+    s.until(() -> s.cluster().leader() != null, SOON, "a leader is elected");
     reads(s);
     assertThat(s.cluster().nodes()).allMatch(SimNode::isLive);
     s.heal();
-    s.until(() -> writes.stream().allMatch(Pending::isDone), LONG, "writes go on");
+    s.until(() -> writes.stream().allMatch(Pending::isDone), LONG, "writes resume");
     s.await(s.client(4).put(1, 13));
     s.check();
   }
 
-  /** A leader with room refuses by name what too few others have room for. */
+  /**
+   * Checks that a leader rejects writes and reports the cause when a majority of disks are full.
+   */
   public static void aFullMajorityIsNamed(Scenario s) {
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
@@ -102,7 +107,7 @@ public final class FullDiskStories {
     s.until(
         () -> healthOf(leader).contains("too few disks of the group have room"),
         SOON,
-        "the leader knows");
+        "the leader reports the full disks");
     Pending write = s.client(2).put(1, 11);
     reads(s);
     assertThat(write.succeeded()).isFalse();

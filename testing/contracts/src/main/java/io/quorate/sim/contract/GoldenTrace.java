@@ -24,15 +24,15 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a protocol does in short stories, as text: a change of the protocol shows there what it
- * changes, and reviewers read it in the diff. A test class names its backend; the texts stand
- * beside it, in {@code golden-trace*.txt}. {@code -Dquorate.golden=write} writes them anew.
+ * Compares the traces of short scenarios with golden files, so that protocol changes show up in the
+ * diff. The files are the resources {@code golden-trace*.txt} in the package of the test class.
+ * Pass {@code -Dquorate.golden=write} to regenerate them.
  */
 public interface GoldenTrace {
-  /** How long it may take until another replica leads. */
+  /** The timeout for electing a new leader. */
   Duration SOON = Duration.ofSeconds(10);
 
-  /** The backend, with ordinary options. */
+  /** Returns the backend under test, with default options. */
   SimBackend backend();
 
   @Test
@@ -91,7 +91,8 @@ public interface GoldenTrace {
   }
 
   /**
-   * Loses what this protocol must be able to lose: the end of a log, unless it has none on disk.
+   * Injects data loss that the protocol must tolerate. By default, a follower loses the tail of its
+   * log. Backends without a log on disk override this method.
    */
   default void lose(Scenario s, Teller teller) {
     s.happens("lose-tail " + s.follower(1).id() + " by 2 for 1ms");
@@ -107,7 +108,7 @@ public interface GoldenTrace {
       return;
     }
     assertThat(told)
-        .as("a change that is meant is written to %s by -Dquorate.golden=write", file)
+        .as("the trace must match %s. If the change is intended, pass -Dquorate.golden=write", file)
         .isEqualTo(golden(file));
   }
 
@@ -117,7 +118,7 @@ public interface GoldenTrace {
     }
   }
 
-  /** Where a text is in the sources of the module that has this test. */
+  /** Returns the path of a golden file in the source tree. */
   private Path source(String file) {
     String test = "src/test/java/" + getClass().getName().replace('.', '/') + ".java";
     return SourceTree.moduleWith(test)
@@ -126,29 +127,30 @@ public interface GoldenTrace {
         .resolve(file);
   }
 
-  /** Writes down what is new in each part of a story. */
+  /** Records the trace of a scenario in titled sections. */
   final class Teller {
     private static final Pattern CHANGING =
         Pattern.compile("(?<=Nanos=)\\d+|[0-9a-f]{16,}|-?\\d{9,}");
 
     private final StringBuilder text = new StringBuilder();
-    private long told;
+    private long lastRecorded;
 
     private Teller() {}
 
-    /** What has happened until now is told elsewhere. */
+    /** Skips all trace lines so far. */
     private void skip(Scenario story) {
-      told = story.world().trace().lines().getLast().number();
+      lastRecorded = story.world().trace().lines().getLast().number();
     }
 
     /**
-     * A part is over. Left out is what comes again with other numbers, such as signs of life; and
-     * times, hashes and arrivals, which change with everything.
+     * Appends the new trace lines as a section. Omits lines that differ only in their numbers, such
+     * as heartbeats. Also omits times, hashes and message deliveries, which unrelated changes
+     * affect.
      */
     public void tell(String part, Scenario story) {
       List<TraceLine> lines = story.world().trace().lines();
-      if (lines.getFirst().number() > told + 1) {
-        throw new AssertionError("the trace has forgotten the beginning of: " + part);
+      if (lines.getFirst().number() > lastRecorded + 1) {
+        throw new AssertionError("the trace buffer no longer holds the start of section: " + part);
       }
       text.append(text.isEmpty() ? "" : "\n").append("# ").append(part).append('\n');
       Set<String> known = new HashSet<>();
@@ -156,7 +158,7 @@ public interface GoldenTrace {
         String full = line.what().toString().replaceFirst("^#\\d+ ", "");
         String what = CHANGING.matcher(full).replaceAll("…").strip();
         String where = line.peer() == null ? line.at() : line.at() + " -> " + line.peer();
-        if (line.number() > told
+        if (line.number() > lastRecorded
             && line.kind() != TraceKind.DELIVER
             && line.kind() != TraceKind.IGNORED
             && !("store".equals(line.peer()) && !what.contains("unclear"))
@@ -165,7 +167,7 @@ public interface GoldenTrace {
           text.append(where).append(": ").append(what).append('\n');
         }
       }
-      told = lines.getLast().number();
+      lastRecorded = lines.getLast().number();
     }
   }
 }

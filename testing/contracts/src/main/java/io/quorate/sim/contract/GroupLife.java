@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-/** Faults and changes between two {@link Disasters}: crashes, lost disks, new members. */
+/** Injects crashes, disk losses and membership changes into a group between two disasters. */
 final class GroupLife {
   private static final long SECOND = 1_000_000_000;
   private static final int WAIT_SECONDS_MAX = 60;
 
-  /** Ends a history in which an invariant was violated, or the group made no progress. */
+  /** Thrown when an invariant is violated or the group makes no progress. */
   static final class Failed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -48,12 +48,12 @@ final class GroupLife {
 
   void until(BooleanSupplier condition, String what) {
     if (!world.runUntil(condition, world.now() + WAIT_SECONDS_MAX * SECOND)) {
-      throw new Failed("not within " + WAIT_SECONDS_MAX + " s: " + what);
+      throw new Failed("timed out after " + WAIT_SECONDS_MAX + " s waiting until " + what);
     }
   }
 
   SimNode leader() {
-    until(() -> group.leader() != null, "a replica leads");
+    until(() -> group.leader() != null, "a leader is elected");
     return Objects.requireNonNull(group.leader());
   }
 
@@ -62,7 +62,7 @@ final class GroupLife {
     return members == null || group.bucket() != null ? group.members() : members.voters();
   }
 
-  /** Has the leader take a snapshot, and returns it. */
+  /** Takes a snapshot on the leader, and returns the leader. */
   SimNode snapshot() {
     SimNode node = leader();
     node.order(new AdminCommand.TakeSnapshot());
@@ -71,7 +71,7 @@ final class GroupLife {
     return node;
   }
 
-  /** Cuts off one replica together with the first writer; the other writers stay with the rest. */
+  /** Partitions one replica and the first writer from the other replicas and writers. */
   void split(SimNode alone) {
     for (SimNode other : group.nodes()) {
       if (!other.equals(alone)) {
@@ -87,7 +87,7 @@ final class GroupLife {
     group.network().link(other, one).cut();
   }
 
-  /** Lets one random thing happen, and waits until the group has recovered from it. */
+  /** Injects a random fault or membership change, and waits until the group has recovered. */
   void step() {
     List<NodeId> voters = voters();
     SimNode node = group.node(random.pick(voters));
@@ -110,7 +110,9 @@ final class GroupLife {
     run(random.below(500_000_000));
     leader();
     List<NodeId> now = voters();
-    until(() -> now.stream().map(group::node).allMatch(GroupLife::serves), "all voters follow");
+    until(
+        () -> now.stream().map(group::node).allMatch(GroupLife::serves),
+        "all voters know the leader");
   }
 
   private static boolean serves(SimNode node) {
@@ -118,13 +120,17 @@ final class GroupLife {
     return status != null && status.leader() != null && status.role() != Role.RECOVERING;
   }
 
-  /** Takes more than a second, as the numbering assumes for a change of VSR's voters. */
+  /**
+   * Changes the membership. This takes over a second, because the epoch numbering after a recovery
+   * assumes that a VSR reconfiguration does.
+   */
   private void change(MemberChange change, NodeId added, int size) {
     world.coverage().hit("disaster.members changed");
     group.join(added);
     for (int seconds = 0; !voters().contains(added) || voters().size() != size; seconds++) {
       if (seconds == WAIT_SECONDS_MAX) {
-        throw new Failed("not within " + WAIT_SECONDS_MAX + " s: " + added + " votes");
+        throw new Failed(
+            "timed out after " + WAIT_SECONDS_MAX + " s waiting until " + added + " is a voter");
       }
       leader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
       run(SECOND);

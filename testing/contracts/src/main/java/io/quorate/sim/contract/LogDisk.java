@@ -6,75 +6,79 @@ import io.quorate.core.port.LogStore;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The disk under a {@link LogStore}: what survives a store, and what a test may do to it. */
+/**
+ * A test adapter for the persistent state of a {@link LogStore}, with hooks for fault injection.
+ */
 public interface LogDisk extends AutoCloseable {
 
-  /** Opens the store on this disk; there is at most one open at a time. */
+  /** Opens a store on this disk. At most one store is open at a time. */
   LogStore open() throws IOException;
 
   /**
-   * This disk as it would be found if the power failed now, beside a store that is open: with
-   * everything that was synced, and any part of what was not. Empty if the adapter cannot tell.
+   * Returns a copy of this disk as a power failure would leave it, with all synced data and any
+   * part of the unsynced data. May be called while a store is open.
+   *
+   * @return the copy, or empty if the adapter does not support this
    */
   default Optional<LogDisk> crashCopy() throws IOException {
     return Optional.empty();
   }
 
-  /** How many random walks are made: fewer where a write takes long. */
+  /** Returns the number of randomized test runs. Adapters with slow writes can lower it. */
   default int walks() {
     return 3;
   }
 
   /**
-   * Flips a bit of the frame of a stored entry, with no store open. The copy of its header stays.
+   * Flips a bit in a stored entry, leaving its header copy intact. No store may be open.
    *
-   * @param offset byte within the frame
-   * @return false if the adapter has no way to do so
+   * @param offset the byte offset within the entry's frame
+   * @return false if the adapter does not support this
    */
   default boolean corrupt(long slot, int offset) throws IOException {
     return false;
   }
 
   /**
-   * Damages the copy of the header of a stored entry, with no store open.
+   * Corrupts the header copy of a stored entry. No store may be open.
    *
-   * @return false if the adapter has no way to do so
+   * @return false if the adapter does not support this
    */
   default boolean corruptHeader(long slot) throws IOException {
     return false;
   }
 
   /**
-   * Puts the entry of another slot in the place of one, with no store open.
+   * Overwrites the entry at {@code slot} with the entry at {@code other}. No store may be open.
    *
-   * @return false if the adapter has no way to do so
+   * @return false if the adapter does not support this
    */
   default boolean misdirect(long slot, long other) throws IOException {
     return false;
   }
 
   /**
-   * Flips a bit of the stored hard state, with no store open.
+   * Flips a bit in the stored hard state. No store may be open.
    *
-   * @return false if the adapter has no way to do so
+   * @return false if the adapter does not support this
    */
   default boolean corruptHardState() throws IOException {
     return false;
   }
 
   /**
-   * Remembers the current log for {@link #rollBackLog}, with no store open. The next write
-   * truncates the log, and no later one does.
+   * Saves the current log for {@link #rollBackLog}. No store may be open. The test truncates the
+   * log in its next write, and never after that.
    *
-   * @return false if the adapter has no way to roll a log back
+   * @return false if the adapter does not support this
    */
   default boolean rememberLog() throws IOException {
     return false;
   }
 
   /**
-   * Loses all writes to the log since {@link #rememberLog}, with no store open. What the store
-   * keeps beside the log in order to detect such a loss stays.
+   * Discards all log writes since {@link #rememberLog}, but keeps the metadata that the store uses
+   * to detect such a loss. No store may be open.
    */
   default void rollBackLog() throws IOException {
     throw new UnsupportedOperationException("the adapter cannot roll a log back");

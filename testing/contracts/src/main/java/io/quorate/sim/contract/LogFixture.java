@@ -17,8 +17,10 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in memory that makes valid entries: dense, chained by hash, with indexes and consensus time
- * that go on. Also the model against which a store is compared. Not safe for several threads.
+ * An in-memory log that generates valid entries, with consecutive slots and indexes, chained hashes
+ * and monotonic consensus time. It also serves as the reference model for log stores.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class LogFixture {
   private static final long FIRST_TIME_NANOS = 1_700_000_000_000_000_000L;
@@ -37,12 +39,12 @@ public final class LogFixture {
     this.payloads = new Random(seed);
   }
 
-  /** A log that begins at slot 1. */
+  /** Returns an empty log that starts at slot 1. */
   public static LogFixture empty() {
     return new LogFixture(LogBase.EMPTY, 1, FIRST_TIME_NANOS, 1);
   }
 
-  /** A log with the same content that goes its own way, with other payloads than this one. */
+  /** Returns an independent copy of this log that generates different payloads from now on. */
   public LogFixture fork() {
     LogFixture copy = new LogFixture(base, baseNextIndex, baseTimeFloorNanos, payloads.nextLong());
     copy.entries.addAll(entries);
@@ -94,7 +96,7 @@ public final class LogFixture {
     return add(control(EntryKind.CONFIGURATION, epoch, text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Forgets {@code slot} and everything after it. */
+  /** Removes all entries from {@code slot} onward. */
   public LogFixture truncateFrom(long slot) {
     while (!entries.isEmpty() && lastSlot() >= slot) {
       entries.removeLast();
@@ -102,7 +104,7 @@ public final class LogFixture {
     return this;
   }
 
-  /** Forgets everything up to {@code slot}, which must be in the log. */
+  /** Removes all entries up to and including {@code slot}, which must be in the log. */
   public LogFixture dropThrough(long slot) {
     while (base.slot() < slot) {
       Entry first = entries.removeFirst();
@@ -113,7 +115,7 @@ public final class LogFixture {
     return this;
   }
 
-  /** Forgets everything: the log is empty behind {@code snapshot}. */
+  /** Removes all entries and makes {@code snapshot} the new base. */
   public LogFixture reset(SnapshotRef snapshot) {
     entries.clear();
     base = snapshot.base();
@@ -122,12 +124,12 @@ public final class LogFixture {
     return this;
   }
 
-  /** What stands before the first entry. */
+  /** Returns the position just before the first entry. */
   public LogBase base() {
     return base;
   }
 
-  /** The base that a log would have if it began after {@code slot}. */
+  /** Returns the base of a log that starts after {@code slot}. */
   public LogBase baseAt(long slot) {
     if (slot == base.slot()) {
       return base;
@@ -136,7 +138,7 @@ public final class LogFixture {
     return new LogBase(slot, entry.epoch(), entry.hash());
   }
 
-  /** A draft of a snapshot of the state after {@code slot}: no size, no checksum. */
+  /** Returns a reference to a snapshot at {@code slot}, without size or checksum. */
   public SnapshotRef snapshotDraft(long slot) {
     Entry entry = entry(slot);
     byte[] configuration = new byte[0];
@@ -157,43 +159,43 @@ public final class LogFixture {
         new byte[32]);
   }
 
-  /** The entry at {@code slot}, which must be in the log. */
+  /** Returns the entry at {@code slot}, which must be in the log. */
   public Entry entry(long slot) {
     return entries.get((int) (slot - base.slot() - 1));
   }
 
-  /** Entries of a range, both ends included. */
+  /** Returns the entries in an inclusive range of slots. */
   public List<Entry> entries(long from, long through) {
     return List.copyOf(
         entries.subList((int) (from - base.slot() - 1), (int) (through - base.slot())));
   }
 
-  /** All entries, ascending. */
+  /** Returns all entries in slot order. */
   public List<Entry> entries() {
     return List.copyOf(entries);
   }
 
-  /** Slot of the first entry; one above {@link #lastSlot()} when there is none. */
+  /** Returns the first slot, or {@code lastSlot() + 1} if the log is empty. */
   public long firstSlot() {
     return base.slot() + 1;
   }
 
-  /** Last slot; the base's when the log is empty. */
+  /** Returns the last slot, or the base slot if the log is empty. */
   public long lastSlot() {
     return base.slot() + entries.size();
   }
 
-  /** Epoch of the last slot. */
+  /** Returns the epoch of the last slot. */
   public long lastEpoch() {
     return entries.isEmpty() ? base.epoch() : entries.getLast().epoch();
   }
 
-  /** H of the last slot. */
+  /** Returns the chain hash of the last slot. */
   public ChainHash lastHash() {
     return entries.isEmpty() ? base.hash() : entries.getLast().hash();
   }
 
-  /** A write with the next token; changes nothing here. */
+  /** Returns a write with the next token, without applying it to this log. */
   public DurableWrite write(
       byte @Nullable [] hardState,
       long truncateFrom,
@@ -203,7 +205,7 @@ public final class LogFixture {
     return new DurableWrite(lastToken, hardState, truncateFrom, newBase, append);
   }
 
-  /** A write that appends; changes nothing here. */
+  /** Returns a write that appends the entries, without applying it to this log. */
   public DurableWrite append(List<Entry> append) {
     return write(null, 0, null, append);
   }

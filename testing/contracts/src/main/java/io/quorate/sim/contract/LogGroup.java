@@ -11,16 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** A group that runs, with a {@link TallyMachine} on each replica. */
+/** A running group with a {@link TallyMachine} on each replica. */
 public interface LogGroup extends AutoCloseable {
 
-  /** A new client of the group; closed with the group. */
+  /** Returns a new client, which is closed with the group. */
   ReplicatedLog client();
 
   /**
-   * Waits for an answer.
+   * Waits for a future and returns its value.
    *
-   * @throws CompletionException if it is a failure, with the failure as its cause
+   * @throws CompletionException if the future fails
    */
   default <T> T get(CompletableFuture<T> answer) {
     return answer.orTimeout(60, TimeUnit.SECONDS).join();
@@ -29,19 +29,19 @@ public interface LogGroup extends AutoCloseable {
   /** Waits for the next event. */
   default Event next(Watch watch) {
     try {
-      return Objects.requireNonNull(watch.next(Duration.ofSeconds(60)), "no event in a minute");
+      return Objects.requireNonNull(watch.next(Duration.ofSeconds(60)), "no event within 60 s");
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
     }
   }
 
   /**
-   * Does something that the group and its clients have to survive, such as taking its leader away
-   * for a while; returns at once. Does nothing where there is nothing to do.
+   * Injects a fault that the group and its clients must tolerate, such as pausing the leader, and
+   * returns immediately. The default implementation does nothing.
    */
   default void disturb() {}
 
-  /** Ends everything. */
+  /** Stops all replicas and closes all clients. */
   @Override
   void close();
 }

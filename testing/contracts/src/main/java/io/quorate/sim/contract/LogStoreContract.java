@@ -285,7 +285,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     assertSame(tail(disk, 7L * size), log.entries(24, 30));
     assertSame(tail(disk, 7L * size + size - 1), log.entries(24, 30));
     assertSame(tail(disk, Long.MAX_VALUE), log.entries());
-    // Without the last entry a replica would not know what the next one must link to.
+    // The last entry is always returned, because the next entry must link to its hash.
     assertSame(tail(disk, 1), log.entries(30, 30));
     assertSame(tail(disk, 0), log.entries(30, 30));
   }
@@ -368,7 +368,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     }
   }
 
-  /** One thread writes while others read: what they get is always a piece of one sound log. */
+  /** Checks that concurrent readers always see consecutive, correctly chained entries. */
   @Test
   public void readersBesideTheWriterSeeASoundLog() throws IOException {
     AtomicBoolean done = new AtomicBoolean();
@@ -404,7 +404,9 @@ public abstract class LogStoreContract extends DamagedLogContract {
     }
   }
 
-  /** Random writes, reopenings and power failures against the model, {@link LogFixture}. */
+  /**
+   * Compares the store with {@link LogFixture} under random writes, restarts and power failures.
+   */
   @Test
   public void randomWritesBehaveAsTheModel() throws IOException {
     LogDisk first = disk();
@@ -424,7 +426,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   private static LogDisk crashCopy(LogDisk disk) throws IOException {
     Optional<LogDisk> copy = disk.crashCopy();
-    assumeTrue(copy.isPresent(), "the adapter cannot tell what a power failure leaves");
+    assumeTrue(copy.isPresent(), "the adapter cannot simulate a power failure");
     return copy.orElseThrow();
   }
 
@@ -470,7 +472,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     return reads;
   }
 
-  /** Reopens the disk and compares everything that recovery tells with the model. */
+  /** Reopens the disk and compares the recovered state with the model. */
   private static void assertRecovers(LogDisk disk, byte @Nullable [] hardState, LogFixture log)
       throws IOException {
     try (LogStore store = disk.open()) {

@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A random walk of one log store beside its model. */
+/** Applies random operations to a log store and compares it with a reference model. */
 final class LogStoreWalk implements AutoCloseable {
   private final Random random;
   private final LogFixture model = LogFixture.empty();
@@ -35,7 +35,7 @@ final class LogStoreWalk implements AutoCloseable {
     store.recover(null, 0);
   }
 
-  /** A walk of 120 steps on this disk, which it closes. */
+  /** Runs 120 random steps on the disk, then closes it. */
   static void of(LogDisk disk, long seed) throws IOException {
     try (LogStoreWalk walk = new LogStoreWalk(disk, seed)) {
       for (int step = 0; step < 120; step++) {
@@ -45,7 +45,7 @@ final class LogStoreWalk implements AutoCloseable {
     }
   }
 
-  /** Writes a group, reads a range, and now and then restarts or loses power. */
+  /** Writes a batch, reads a range, and occasionally simulates a restart or power failure. */
   void step() throws IOException {
     List<DurableWrite> group = new ArrayList<>();
     int writes = 1 + random.nextInt(3);
@@ -62,7 +62,7 @@ final class LogStoreWalk implements AutoCloseable {
     }
   }
 
-  /** Closes the store, opens it again and compares everything. */
+  /** Reopens the store and compares its state with the model. */
   void checkRecovery() throws IOException {
     store.close();
     recover();
@@ -92,7 +92,10 @@ final class LogStoreWalk implements AutoCloseable {
     LogStoreContract.assertState(store.recover(null, Long.MAX_VALUE), hardState, model);
   }
 
-  /** Damages some entries, finds them, and puts them back, unless they go before that. */
+  /**
+   * Corrupts random entries, checks that recovery reports them, and repairs them in one batch with
+   * a random write.
+   */
   private void recoverDamaged() throws IOException {
     TreeSet<Long> damaged = new TreeSet<>();
     for (int i = random.nextInt(4); i >= 0; i--) {

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Three entries of epoch 1; the second adds the learner n4 to the voters n1, n2 and n3. */
 public final class LogWithLearner {
-  /** What the second entry says. */
+  /** The configuration in the second entry. */
   public static final Configuration MEMBERS =
       new Configuration(
           List.of(
@@ -30,7 +30,7 @@ public final class LogWithLearner {
     return new Member(NodeId.of(name), part, name + ":1", null);
   }
 
-  /** Slots 1 to 3. */
+  /** Returns the entries at slots 1 to 3. */
   public static List<Entry> entries() {
     Entry before = new TextProposal("before").seal(1, 1, 1, 1, ChainHash.ROOT);
     Entry change =
@@ -48,7 +48,7 @@ public final class LogWithLearner {
     return List.of(before, change, after);
   }
 
-  /** A snapshot of all three, of four bytes. */
+  /** Returns a reference to a four-byte snapshot that covers all three entries. */
   public static SnapshotRef snapshot() {
     Entry last = entries().getLast();
     return LogFixture.snapshotAt(last, MEMBERS.encode(), 4);

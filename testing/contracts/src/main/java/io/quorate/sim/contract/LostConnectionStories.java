@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group of three makes of connections that break: a hint that a process died, which may be
- * wrong. Each story is told to a group that has just begun to follow a leader.
+ * Connection loss scenarios. A closed connection suggests that the peer has crashed, but does not
+ * prove it. Each scenario takes a group of three replicas that has just elected a leader.
  */
 public final class LostConnectionStories {
   private static final Duration A_WHILE = Duration.ofSeconds(5);
@@ -29,9 +29,9 @@ public final class LostConnectionStories {
   private LostConnectionStories() {}
 
   /**
-   * Nobody waits for the silence of a process that died.
+   * Checks that followers replace a crashed leader without waiting for the election timeout.
    *
-   * @param soon well below the time for which a leader may be silent
+   * @param soon the maximum failover time, well below the election timeout
    */
   public static void aDeadLeaderIsMissedAtOnce(Scenario s, Duration soon) {
     s.await(s.client(1).put(1, 10));
@@ -46,10 +46,10 @@ public final class LostConnectionStories {
   }
 
   /**
-   * Commands that reach followers while nobody leads wait there: the next leader executes its own,
-   * and the other follower names it.
+   * Checks that followers hold commands while there is no leader. The new leader then executes its
+   * commands, and the other follower redirects its clients.
    *
-   * @return whether it did so before that one was elected
+   * @return true if the redirect was sent before the election ended
    */
   public static boolean commandsWaitForTheNextLeader(Scenario s, Duration soon) {
     s.await(s.client(1).put(1, 10));
@@ -61,7 +61,7 @@ public final class LostConnectionStories {
     s.until(
         () -> followers.stream().allMatch(LostConnectionStories::missesLeader),
         soon,
-        "both miss the leader");
+        "both followers detect the loss of the leader");
     Map<SimNode, Told> told = new LinkedHashMap<>();
     for (SimNode node : followers) {
       Told answer = new Told();
@@ -74,16 +74,17 @@ public final class LostConnectionStories {
               }))
           .isTrue();
     }
-    s.until(() -> told.values().stream().anyMatch(Told::known), soon, "one is answered");
+    s.until(() -> told.values().stream().anyMatch(Told::known), soon, "one command has a response");
     boolean early = followers.stream().allMatch(LostConnectionStories::missesLeader);
-    s.until(() -> told.values().stream().allMatch(Told::known), soon, "both are answered");
+    s.until(
+        () -> told.values().stream().allMatch(Told::known), soon, "both commands have a response");
     SimNode leader = s.untilAnotherLeads(soon, old);
     told.forEach((node, answer) -> {
       if (node == leader) {
-        assertThat(answer.refusal).as("what the next leader answers").isNull();
+        assertThat(answer.refusal).as("error from the new leader").isNull();
       } else {
         assertThat(answer.refusal)
-            .as("what the other one answers")
+            .as("error from the remaining follower")
             .extracting(Refusal::code, Refusal::leader)
             .containsExactly(RefusalCode.NOT_LEADER, leader.id());
       }
@@ -97,7 +98,7 @@ public final class LostConnectionStories {
     return status != null && status.role() != Role.LEADER && status.leader() == null;
   }
 
-  /** An answer, once there is one. */
+  /** Records the response to one command. */
   private static final class Told implements ReplySink {
     private boolean done;
     private @Nullable Refusal refusal;
@@ -120,7 +121,7 @@ public final class LostConnectionStories {
     public void flush() {}
   }
 
-  /** One replica that loses its connection to a living leader disturbs nobody. */
+  /** Checks that no election occurs when one follower loses its connection to a healthy leader. */
   public static void whoIsHeardStays(Scenario s) {
     s.run(A_WHILE);
     SimNode leader = s.leader();
@@ -135,7 +136,7 @@ public final class LostConnectionStories {
     s.check();
   }
 
-  /** However often all connections break, there is a leader for long enough to work. */
+  /** Checks that writes succeed although the leader keeps losing all of its connections. */
   public static void breakingConnectionsLeaveALeader(Scenario s) {
     s.run(A_WHILE);
     for (int i = 0; i < 100; i++) {

@@ -10,8 +10,8 @@ import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 
 /**
- * What a replica does that has forgotten what it acknowledged, whatever majority its protocol
- * counts. Each story is told to a group of three that has just begun to follow a leader.
+ * Scenarios in which a replica loses entries that it has acknowledged. Each takes a group of three
+ * replicas that has just elected a leader.
  */
 public final class LostMemoryStories {
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -19,10 +19,12 @@ public final class LostMemoryStories {
   private LostMemoryStories() {}
 
   /**
-   * A follower loses synced entries, gets a few back, and restarts once more. Until it has all of
-   * them it helps nobody to lead who has none.
+   * Checks that a second restart does not end recovery. A follower loses synced entries, recovers
+   * some of them, and restarts again. Until it has all of them, it must not help elect a replica
+   * that lacks them.
    *
-   * @param fault takes the end of a log away: {@code lose-tail} or {@code lose-marker}
+   * @param fault the fault that removes the tail of the log: {@code lose-tail} or {@code
+   *     lose-marker}
    */
   public static void aSecondRestartProvesNothing(Scenario s, String fault) {
     s.await(s.client(1).put(1, 1));
@@ -37,14 +39,14 @@ public final class LostMemoryStories {
     s.run(Duration.ofMillis(100));
     long end = forgetful.disk().lastSlot();
     s.happens(fault + " " + forgetful.id() + " by 8 for 1ms");
-    s.until(() -> forgetful.disk().lastSlot() > end - 8, SOON, "something is back");
-    assertThat(forgetful.disk().lastSlot()).as("not all of it").isLessThan(end);
+    s.until(() -> forgetful.disk().lastSlot() > end - 8, SOON, "some lost entries are recovered");
+    assertThat(forgetful.disk().lastSlot()).as("last slot after partial recovery").isLessThan(end);
     s.crash(leader);
     s.crash(forgetful);
     s.heal();
-    s.crash(leader); // before it says anything
+    s.crash(leader); // before it can send any message
     s.run(Duration.ofSeconds(5));
-    assertThat(s.cluster().leader()).as("who has all is away").isNull();
+    assertThat(s.cluster().leader()).as("leader while the only complete log is offline").isNull();
     s.heal();
     Pending read = s.client(2).get(1);
     s.await(read);

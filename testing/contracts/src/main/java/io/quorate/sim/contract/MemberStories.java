@@ -13,21 +13,18 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Who decides while the members of a group change, whatever its protocol makes of it. A test class
- * of a backend says how such a group begins; JUnit runs the rest.
- */
+/** Tests that a backend uses the correct quorums during membership changes. */
 public interface MemberStories {
-  /** How long anything may take that must happen. */
+  /** The timeout for expected events. */
   Duration SOON = Duration.ofSeconds(10);
 
-  /** Shorter than any leader leads on without a majority. */
+  /** A delay shorter than the time after which a leader without a quorum steps down. */
   Duration AT_ONCE = Duration.ofMillis(140);
 
-  /** Three replicas that have just begun to follow a leader. */
+  /** Returns a group of three replicas that has just elected a leader. */
   Scenario group();
 
-  /** Learners have the whole log, and what only they have beside the leader is not committed. */
+  /** Checks that an entry stored only on the leader and on learners is not committed. */
   @Test
   default void learnersHaveNoVote() {
     Scenario s = group();
@@ -41,7 +38,9 @@ public interface MemberStories {
     Pending write = s.client(1).put(1, 11);
     s.until(() -> node(s, "n5").disk().lastSlot() > committed, SOON, "a learner has the write");
     s.run(AT_ONCE);
-    assertThat(leader.commitSlot()).as("known to one voter of three").isEqualTo(committed);
+    assertThat(leader.commitSlot())
+        .as("commit slot while only one of three voters has the entry")
+        .isEqualTo(committed);
     s.untilAnotherLeads(SOON, leader);
     s.heal();
     s.await(write);
@@ -49,8 +48,9 @@ public interface MemberStories {
   }
 
   /**
-   * A replica takes the place of another one while only the leader hears of it: the two others are
-   * a majority of the old voters, elect somebody else, and know nothing of any change.
+   * Checks that a replacement does not commit if only the leader and the new member have it. The
+   * other two replicas are a majority of the old voters and can elect a leader that lacks the
+   * change.
    */
   @Test
   default void nothingIsDecidedWithoutTheOldVoters() {
@@ -64,19 +64,19 @@ public interface MemberStories {
     s.untilCommitted(leader);
     s.cluster().network().heal();
     s.partition(leader, node(s, "n4"));
-    untilAnotherChange(s, "n4 has caught up, and is to vote");
+    untilAnotherChange(s, "the promotion of n4 is proposed");
     s.run(AT_ONCE);
-    assertThat(isVoter(s, "n4")).as("two of three old voters are away").isFalse();
+    assertThat(isVoter(s, "n4")).as("n4 is promoted without a quorum of the old voters").isFalse();
     s.untilAnotherLeads(SOON, leader);
     s.await(s.client(2).put(1, 12));
     s.heal();
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "the change is done");
+    s.until(() -> !isMember(s, gone.id().value()), SOON, "the membership change is complete");
     s.check();
   }
 
   /**
-   * The same the other way round: the old voters agree on the change, but one of the new ones never
-   * hears of it, nor has it what was written before.
+   * Checks that a replacement does not commit if a majority of the old voters has it, but only a
+   * minority of the new voters.
    */
   @Test
   default void nothingIsDecidedWithoutTheNewVoters() {
@@ -86,18 +86,18 @@ public interface MemberStories {
     SimNode gone = s.follower(1);
     s.happens("replace " + gone.id() + " n4");
     s.until(() -> isMember(s, "n4"), SOON, "n4 is joining");
-    untilAnotherChange(s, "n4 has caught up, and is to vote");
+    untilAnotherChange(s, "the promotion of n4 is proposed");
     s.partition(leader, gone);
     s.run(AT_ONCE);
-    assertThat(isVoter(s, "n4")).as("known to one of three new voters").isFalse();
+    assertThat(isVoter(s, "n4")).as("n4 is promoted without a quorum of the new voters").isFalse();
     s.heal();
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "the change is done");
+    s.until(() -> !isMember(s, gone.id().value()), SOON, "the membership change is complete");
     s.check();
   }
 
   /**
-   * A replica is replaced while it is away, and does not know it. Another one restarts, and hears
-   * of nobody but that one: together they were a majority once.
+   * Checks that a majority of an old configuration cannot elect a leader. One replica is replaced
+   * while it is partitioned. Another restarts and can reach only the replaced replica.
    */
   @Test
   default void aRestartBringsNoOldVotersBack() {
@@ -107,7 +107,7 @@ public interface MemberStories {
     SimNode stays = s.follower(2);
     s.isolate(gone);
     s.happens("replace " + gone.id() + " n4");
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has taken its place");
+    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has replaced the follower");
     s.await(s.client(1).put(1, 11));
     SimNode leader = s.leader();
     s.untilCommitted(leader);
@@ -116,13 +116,18 @@ public interface MemberStories {
     s.partition(gone, stays);
     s.restart(stays);
     s.run(Duration.ofSeconds(3));
-    assertThat(stays.isLeader() || gone.isLeader()).as("a majority of once leads").isFalse();
+    assertThat(stays.isLeader() || gone.isLeader())
+        .as("a majority of the old configuration elected a leader")
+        .isFalse();
     assertThat(s.leader()).isSameAs(leader);
     s.await(s.client(2).put(1, 12));
     s.check();
   }
 
-  /** Who was removed while it was away campaigns in vain, and stops once it hears of others. */
+  /**
+   * Checks that a replica removed during a partition causes no election, and stops once it
+   * reconnects.
+   */
   @Test
   default void whoWasRemovedDisturbsNobody() {
     Scenario s = group();
@@ -131,11 +136,11 @@ public interface MemberStories {
     SimNode gone = s.follower(1);
     s.isolate(gone);
     s.happens("remove " + gone.id());
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "it is removed");
+    s.until(() -> !isMember(s, gone.id().value()), SOON, "the follower is removed");
     s.run(Duration.ofSeconds(3));
     long elections = s.count("leader.elected");
     s.heal();
-    s.until(gone::isGone, SOON, "it hears that it was removed");
+    s.until(gone::isGone, SOON, "the removed replica stops");
     s.run(Duration.ofSeconds(1));
     assertThat(s.leader()).isSameAs(leader);
     assertThat(s.count("leader.elected")).isEqualTo(elections);
@@ -143,8 +148,8 @@ public interface MemberStories {
   }
 
   /**
-   * The machine that was replaced is switched off as soon as the leader says that it may be, and
-   * the leader dies before the others have heard so. Two of the three new voters are left.
+   * Checks that two of the three new voters can elect a leader. The leader and the replaced replica
+   * crash as soon as the change commits, before the others learn of the commit.
    */
   @Test
   default void theNewVotersNeedNoOldOne() {
@@ -153,7 +158,7 @@ public interface MemberStories {
     SimNode leader = s.leader();
     SimNode gone = s.follower(1);
     s.happens("replace " + gone.id() + " n4");
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has taken its place");
+    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has replaced the follower");
 
     s.crash(leader);
     s.crash(gone);
@@ -163,7 +168,10 @@ public interface MemberStories {
     s.check();
   }
 
-  /** A leader that is to go lets another one lead, who finishes the change. */
+  /**
+   * Checks that a leader that is being removed transfers leadership, and that its successor
+   * completes the change.
+   */
   @Test
   default void aLeaderThatIsRemovedHandsOver() {
     Scenario s = group();
@@ -171,13 +179,16 @@ public interface MemberStories {
     SimNode leader = s.leader();
     s.happens("remove " + leader.id());
     Pending write = s.client(1).put(1, 11);
-    s.until(leader::isGone, SOON, "it has stopped");
+    s.until(leader::isGone, SOON, "the removed leader stops");
     s.await(write);
     s.check();
     assertThat(s.cluster().leader()).isNotSameAs(leader);
   }
 
-  /** Nobody else could lead the change: so the newcomer votes first, and then takes over. */
+  /**
+   * Checks the replacement of the only voter. No other replica could lead the change, so the new
+   * member first becomes a voter and then takes over.
+   */
   @Test
   default void theOnlyVoterIsReplaced() {
     Scenario s = group();
@@ -189,7 +200,7 @@ public interface MemberStories {
       s.await(s.client(1).put(1, 11));
     }
     s.happens("replace " + leader.id() + " n4");
-    s.until(() -> !isMember(s, leader.id().value()), SOON, "the only voter has gone");
+    s.until(() -> !isMember(s, leader.id().value()), SOON, "the original voter is removed");
     assertThat(committed(s).voters()).containsExactly(NodeId.of("n4"));
     s.await(s.client(1).put(1, 12));
     s.check();
@@ -212,13 +223,13 @@ public interface MemberStories {
     return committed(s).isVoter(NodeId.of(name));
   }
 
-  /** The members as the log has them; until it names any, those who founded the group. */
+  /** Returns the committed configuration, or the initial members if the log contains none. */
   private static Configuration committed(Scenario s) {
     Configuration members = s.cluster().oracle().members();
     return members == null ? Configuration.ofVoters(s.cluster().members()) : members;
   }
 
-  /** Until a leader has appended the next configuration, and nobody else has it. */
+  /** Runs until a leader has appended the next configuration but has not yet replicated it. */
   private static void untilAnotherChange(Scenario s, String what) {
     long before = s.count("members.proposed");
     s.until(() -> s.count("members.proposed") > before, SOON, what);

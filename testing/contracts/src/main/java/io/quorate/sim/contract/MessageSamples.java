@@ -8,11 +8,11 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 
-/** What golden messages carry: always the same, whatever the library does to random numbers. */
+/** Fixed sample values for golden messages. They do not depend on a random number generator. */
 public final class MessageSamples {
   private MessageSamples() {}
 
-  /** Two entries that follow each other, of epochs 2 and 3, in slots 4 and 5. */
+  /** Returns two consecutive entries at slots 4 and 5, with epochs 2 and 3. */
   public static List<Entry> entries() {
     Entry first =
         Entry.control(
@@ -23,12 +23,12 @@ public final class MessageSamples {
     return List.of(first, second);
   }
 
-  /** A hash like any other. */
+  /** Returns an arbitrary hash derived from the seed. */
   public static ChainHash hash(long seed) {
     return new ChainHash(seed * 0x9E3779B97F4A7C15L, -seed);
   }
 
-  /** So many bytes. */
+  /** Returns an array of the given length with a fixed pattern. */
   public static byte[] bytes(int count) {
     byte[] bytes = new byte[count];
     for (int i = 0; i < count; i++) {
@@ -37,7 +37,7 @@ public final class MessageSamples {
     return bytes;
   }
 
-  /** A snapshot up to slot 7, of 40 bytes. */
+  /** Returns a reference to a 40-byte snapshot at slot 7. */
   public static SnapshotRef snapshot() {
     return new SnapshotRef(
         "00000007-3-abc", 7, 3, hash(7), 12, 1_700_000_000_000_000_005L, bytes(9), 40, bytes(32));

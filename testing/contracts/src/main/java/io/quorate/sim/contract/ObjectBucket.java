@@ -7,31 +7,33 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** What is under an {@link ObjectStore}: an empty place for objects that several stores share. */
+/**
+ * A test adapter for an initially empty bucket that several {@link ObjectStore} instances share.
+ */
 public interface ObjectBucket extends AutoCloseable {
 
-  /** Opens a store on this bucket; several may be open at once, as several nodes have them. */
+  /** Opens a store on this bucket. Several stores may be open at once, one for each node. */
   ObjectStore open() throws IOException;
 
-  /** What the keys of this test begin with; nothing else is under it. */
+  /** Returns the key prefix for this test. No other objects may use it. */
   default String prefix() {
     return "contract/";
   }
 
-  /** Whether several threads may submit: not where one thread runs everything. */
+  /** Returns true if concurrent calls are supported, or false for a single-threaded simulation. */
   default boolean threaded() {
     return true;
   }
 
-  /** How many writers race, and how many times: fewer where a request takes long. */
+  /** Returns the number of rounds in the concurrency tests. Slow adapters can lower it. */
   default int rounds() {
     return 50;
   }
 
   /**
-   * Lets time pass until a condition holds; the condition may be asked any number of times.
+   * Waits until a condition holds. The condition may be evaluated any number of times.
    *
-   * @return false if it did not within the patience of the adapter
+   * @return false if the wait timed out
    */
   default boolean await(BooleanSupplier condition) {
     return Await.poll(Duration.ofSeconds(30), 200_000, condition);

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store as tests use it: calls that wait, and calls in flight. What is unclear is asked again
- * where that is harmless.
+ * Wraps an object store with blocking and asynchronous calls for tests. Idempotent requests can be
+ * retried after transient failures.
  */
 final class ObjectCalls {
   static final long TIMEOUT_NANOS = 20_000_000_000L;
@@ -30,7 +30,7 @@ final class ObjectCalls {
     this.store = store;
   }
 
-  /** A request under way, and how often it was answered. */
+  /** An in-flight request that counts its responses. */
   static final class Call implements ObjectStore.Listener {
     private final AtomicReference<@Nullable ObjectResult> result = new AtomicReference<>();
     private final AtomicInteger answers = new AtomicInteger();
@@ -45,29 +45,29 @@ final class ObjectCalls {
       return answers.get() > 0;
     }
 
-    /** How it ended. */
+    /** Returns the result, and asserts that there was exactly one response. */
     ObjectResult result() {
-      assertThat(answers.get()).as("answers to one request").isEqualTo(1);
+      assertThat(answers.get()).as("number of responses to one request").isEqualTo(1);
       return Objects.requireNonNull(result.get());
     }
   }
 
-  /** Makes one attempt, and does not wait. */
+  /** Sends a request without waiting for the result. */
   Call begin(ObjectRequest request) {
     Call call = new Call();
     store.submit(request, TIMEOUT_NANOS, call);
     return call;
   }
 
-  /** Makes one attempt. */
+  /** Sends a request once and returns the result. */
   ObjectResult attempt(ObjectRequest request) {
     return await(List.of(begin(request))).get(0);
   }
 
-  /** Waits for the answers to all calls. */
+  /** Waits for the results of all calls. */
   List<ObjectResult> await(List<Call> calls) {
     assertThat(bucket.await(() -> calls.stream().allMatch(Call::done)))
-        .as("all requests are answered")
+        .as("all requests complete")
         .isTrue();
     List<ObjectResult> results = new ArrayList<>();
     for (Call call : calls) {
@@ -76,7 +76,7 @@ final class ObjectCalls {
     return results;
   }
 
-  /** Asks until the answer is clear; for requests that may be repeated. */
+  /** Sends an idempotent request, retrying after transient failures. */
   ObjectResult clear(ObjectRequest request) {
     ObjectResult result = attempt(request);
     for (int attempt = 1; attempt < ATTEMPTS_MAX && !isClear(result); attempt++) {
@@ -85,31 +85,31 @@ final class ObjectCalls {
     return result;
   }
 
-  /** Whether the answer tells what happened. */
+  /** Returns true unless the result is a transient failure. */
   static boolean isClear(ObjectResult result) {
     return !result.isTransient();
   }
 
-  /** The object, which must be there. */
+  /** Reads an object that must exist. */
   ObjectResult.Found read(String key) {
     ObjectResult result = clear(new ObjectRequest.Get(key, null));
     assertThat(result).as("read of " + key).isInstanceOf(ObjectResult.Found.class);
     return (ObjectResult.Found) result;
   }
 
-  /** Creates the object; its ETag. */
+  /** Creates an object and returns its ETag. */
   String create(String key, byte[] bytes) {
     return stored(new ObjectRequest.Create(key, bytes));
   }
 
-  /** Executes a write that must succeed; the object's ETag afterwards. */
+  /** Executes a write that must succeed, and returns the new ETag. */
   String stored(ObjectRequest request) {
     ObjectResult result = attempt(request);
     assertThat(result).as("write of " + request.key()).isInstanceOf(ObjectResult.Stored.class);
     return ((ObjectResult.Stored) result).etag();
   }
 
-  /** All keys under a prefix, asked page by page. */
+  /** Lists all keys with a prefix, following pagination. */
   List<ObjectResult.Item> list(String prefix) {
     List<ObjectResult.Item> items = new ArrayList<>();
     String continuation = null;

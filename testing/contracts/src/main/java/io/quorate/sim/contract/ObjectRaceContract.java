@@ -31,13 +31,13 @@ public abstract class ObjectRaceContract {
   ObjectBucket bucket;
   ObjectCalls calls;
 
-  /** Requests that race for one key. */
+  /** The number of concurrent writes to one key. */
   private static final int WRITERS = 16;
 
-  /** A fresh, empty bucket; closed by the test. */
+  /** Returns a new, empty bucket, which the test closes. */
   protected abstract ObjectBucket bucket() throws IOException;
 
-  /** Sends one request of each writer at once, by turns through each store; their answers. */
+  /** Sends the requests concurrently, round-robin across the stores, and returns their results. */
   private static List<ObjectResult> race(List<ObjectCalls> stores, List<ObjectRequest> requests) {
     List<ObjectCalls.Call> calls = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {
@@ -46,7 +46,7 @@ public abstract class ObjectRaceContract {
     return stores.get(0).await(calls);
   }
 
-  /** Checks that one writer at most was told that it won, and that its bytes are there. */
+  /** Asserts that at most one write succeeded, and that the object contains its bytes. */
   private static void assertOneWinner(
       ObjectCalls reader, List<ObjectRequest> requests, List<ObjectResult> results, int round) {
     List<Integer> winners = new ArrayList<>();
@@ -71,8 +71,8 @@ public abstract class ObjectRaceContract {
         authors.add(i);
       }
     }
-    // A store that cannot tell a loser what happened leaves it to be read back.
-    assertThat(authors).as("what is there after round %s", round).hasSize(1);
+    // If no write was acknowledged, the object must come from a write with an unknown outcome.
+    assertThat(authors).as("writes that match the stored object after round %s", round).hasSize(1);
     assertThat(winners.isEmpty() ? perhaps : winners).contains(authors.get(0));
     for (ObjectResult result : results) {
       if (result instanceof Stored stored) {
@@ -157,12 +157,12 @@ public abstract class ObjectRaceContract {
     }
   }
 
-  /** A counter kept by compare-and-swap loses nothing that was acknowledged. */
+  /** Checks that a compare-and-swap counter loses no acknowledged increment. */
   @Test
   public void aCounterLosesNothing() throws IOException {
     List<ObjectCalls> stores = List.of(calls, open());
     String key = bucket.prefix() + "root";
-    stores.get(0).create(key, bytes("0 nobody"));
+    stores.get(0).create(key, bytes("0 initial"));
     int acknowledged = 0;
     for (int round = 0; round < bucket.rounds(); round++) {
       Found seen = stores.get(round % 2).read(key);
@@ -174,7 +174,7 @@ public abstract class ObjectRaceContract {
       }
       List<ObjectResult> results = race(stores, requests);
       Found now = stores.get((round + 1) % 2).read(key);
-      // One of them was executed, whoever was told so.
+      // Exactly one write took effect, even if none was acknowledged.
       assertThat(count(now.bytes())).isEqualTo(count + 1);
       acknowledged += (int) results.stream().filter(Stored.class::isInstance).count();
       assertThat(acknowledged).isLessThanOrEqualTo(round + 1);
@@ -183,7 +183,7 @@ public abstract class ObjectRaceContract {
   }
 
   /**
-   * Reads beside replacements: each object whole, under its own ETag, never missing, never older.
+   * Checks that a read during a replace returns a complete, current object with the matching ETag.
    */
   @Test
   public void readsBesideReplacementsAreWholeAndNeverOlder() throws IOException {
@@ -219,7 +219,9 @@ public abstract class ObjectRaceContract {
     }
   }
 
-  /** A key that is created, deleted and created again never shows anything but what was written. */
+  /**
+   * Checks that reads return only written values while a key is concurrently created and deleted.
+   */
   @Test
   public void createsAndDeletesOfOneKeyDoNotMix() throws IOException {
     List<ObjectCalls> stores = List.of(calls, open());
@@ -247,7 +249,9 @@ public abstract class ObjectRaceContract {
     return Long.parseLong(new String(body, StandardCharsets.UTF_8).split(" ")[0]);
   }
 
-  /** A body of its own length in which a mixture with another one would show. */
+  /**
+   * Returns a body whose length and content depend on the version, so that torn reads are detected.
+   */
   private static byte[] versioned(long version) {
     return bytes((version + " ").repeat((int) (50 + version * 37 % 400)));
   }

@@ -56,7 +56,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
     String key = bucket.prefix() + "slot";
     calls.create(key, bytes("one"));
 
-    // Not even with the same bytes: a resent attempt must learn that it is one.
+    // The create must fail even with identical bytes, so that a client can detect a duplicate.
     for (String other : List.of("two", "one", "")) {
       assertThat(calls.clear(new Create(key, bytes(other)))).isEqualTo(new PreconditionFailed());
     }
@@ -71,7 +71,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
     assertThat(second).isNotEqualTo(first);
     assertThat(calls.read(key).bytes()).isEqualTo(bytes("two"));
 
-    // What a reader was told is as good as what the writer was told.
+    // The ETag from a read must work as well as the ETag from a write.
     String third = calls.stored(new Replace(key, bytes("three"), calls.read(key).etag()));
     assertThat(calls.read(key).etag()).isEqualTo(third);
   }
@@ -97,7 +97,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
     String etag = calls.create(key, bytes("one"));
     assertThat(calls.clear(new Delete(key))).isEqualTo(new Deleted());
 
-    // Servers differ about which of the two it is; both say that nothing was written.
+    // Servers differ in which error they return. Both mean that nothing was written.
     assertThat(calls.clear(new Replace(key, bytes("two"), etag)))
         .isIn(new Absent(), new PreconditionFailed());
     assertThat(calls.clear(new Get(key, null))).isEqualTo(new Absent());
@@ -139,7 +139,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
     assertThat(calls.clear(new Delete(key))).isEqualTo(new Deleted());
   }
 
-  /** The trap that the protocol lives with: a deletion lets a late create succeed. */
+  /** Checks that a delayed create succeeds after a delete, which the protocol must tolerate. */
   @Test
   public void whatIsDeletedMayBeCreatedAgain() {
     String key = bucket.prefix() + "slot";
@@ -278,7 +278,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
     for (ObjectResult result : calls.await(inFlight)) {
       assertThat(result).isInstanceOfAny(Stored.class, ObjectResult.Unclear.class);
     }
-    // A loop that has not yet heard of the closing may go on asking.
+    // An event loop may still submit requests after the store has been closed.
     assertThat(calls.attempt(new Get(bucket.prefix() + "1", null)))
         .isInstanceOf(ObjectResult.Unclear.class);
   }
@@ -310,7 +310,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
 
   @Test
   public void severalThreadsMaySubmit() throws Exception {
-    assumeTrue(bucket.threaded(), "one thread runs everything");
+    assumeTrue(bucket.threaded(), "the adapter is single-threaded");
     Function<Integer, String> key = i -> bucket.prefix() + "thread-" + i;
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 8; i++) {

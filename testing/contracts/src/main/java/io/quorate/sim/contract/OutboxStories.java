@@ -10,7 +10,7 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 
-/** What timers and effects owe on every backend. */
+/** Scenarios for timers and effects that every backend must pass. */
 public final class OutboxStories {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -19,8 +19,8 @@ public final class OutboxStories {
   private OutboxStories() {}
 
   /**
-   * An effect is to be attempted again, but its leader reaches nobody any more: it takes itself for
-   * the leader for a while, cannot prove it, and leaves the effect to the next one.
+   * Checks that an isolated leader does not retry a failed effect. It cannot confirm its
+   * leadership, so it leaves the effect to the next leader.
    */
   public static void aLeaderThatCannotProveItAttemptsNothing(SimBackend backend) {
     Scenario s = Scenario.of(backend).effects(STEADY).start();
@@ -39,12 +39,12 @@ public final class OutboxStories {
     assertThat(s.count("effect.attempted")).isEqualTo(attempts);
     s.receiver().heal();
     s.untilAnotherLeads(SOON, old);
-    s.until(() -> s.count("effect.done") == 1, SOON, "the next leader has it done");
+    s.until(() -> s.count("effect.done") == 1, SOON, "the new leader completes the effect");
     s.check();
     assertThat(s.count("effect.repeated")).isZero();
   }
 
-  /** Nobody calls, and all wall clocks are set: a timer fires once its time has passed. */
+  /** Checks that a timer fires on time in an idle group, although all wall clocks are stepped. */
   public static void aTimerFiresInAnIdleGroupWhereverClocksAreSet(SimBackend backend) {
     Scenario s = Scenario.of(backend).effects(STEADY).start();
     s.await(s.client(1).schedule(1, Duration.ofSeconds(10)));

@@ -8,13 +8,13 @@ import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
 
 /**
- * A message of no protocol: a number, and bytes that travel by reference.
+ * A message for transport tests, with a sequence number and attachments.
  *
- * @param lane who numbers: numbers ascend within a lane
+ * @param lane the stream that the message belongs to; numbers increase within each stream
  */
 public record Parcel(int lane, long number, List<byte[]> attachments) implements ProtocolMessage {
 
-  /** Returns a parcel without attachments. */
+  /** Returns a message without attachments. */
   public static Parcel of(int lane, long number) {
     return new Parcel(lane, number, List.of());
   }
@@ -29,14 +29,14 @@ public record Parcel(int lane, long number, List<byte[]> attachments) implements
     return "parcel " + lane + "/" + number;
   }
 
-  /** Its codec. */
+  /** Encodes and decodes test messages. */
   public static final class Codec implements MessageCodec {
     private static final int HEAD_BYTES = 12;
 
     @Override
     public WireMessage encode(ProtocolMessage message) {
       if (!(message instanceof Parcel parcel)) {
-        throw new IllegalArgumentException(message + " is no parcel");
+        throw new IllegalArgumentException(message + " is not a test message");
       }
       byte[] head = new byte[HEAD_BYTES];
       Bytes.putInt(head, 0, parcel.lane);
@@ -47,7 +47,7 @@ public record Parcel(int lane, long number, List<byte[]> attachments) implements
     @Override
     public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
       if (wire.head().length != HEAD_BYTES) {
-        throw new MalformedMessage("head of " + wire.head().length + " bytes");
+        throw new MalformedMessage("invalid header length: " + wire.head().length + " bytes");
       }
       return new Parcel(
           Bytes.getInt(wire.head(), 0), Bytes.getLong(wire.head(), 4), wire.attachments());

@@ -8,13 +8,16 @@ import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import java.util.Set;
 
-/** Replays seeds that found a bug before some of today's fault families existed. */
+/** Replays regression seeds that predate some of the fault families. */
 public final class PinnedSeeds {
   private static final Set<String> LATER_FAMILIES = Set.of("election", "drift", "other-group");
 
   private PinnedSeeds() {}
 
-  /** Checks a seed without the later families, which would lead it away from its bug. */
+  /**
+   * Asserts that a seed passes. Omits the newer fault families, which would prevent it from
+   * reproducing its bug.
+   */
   public static void assertPasses(Simulation simulation) {
     SimResult result =
         simulation.run(

@@ -20,81 +20,78 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps what a core asked for until the test looks at it, in the order in which it asked. For one
- * thread.
- */
+/** Records the outputs of a protocol core in order, for tests to inspect. Not thread-safe. */
 public final class RecordingEffects implements Effects {
-  /** Entries that are to be read back. */
+  /** A request to read entries from the log store. */
   public record Load(long loadId, long from, long through, int bytesMax) {}
 
   /** A request to the object store. */
   public record Asked(long id, ObjectRequest request, long timeoutNanos) {}
 
-  /** A part of a snapshot that a member is to get. */
+  /** A request to read a snapshot chunk for a peer. */
   public record ChunkRead(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {}
 
-  /** A part of a snapshot that came from a member. */
+  /** A request to store a snapshot chunk received from a peer. */
   public record ChunkWrite(SnapshotRef snapshot, long offset, byte[] bytes) {}
 
-  /** What was proposed from this slot on, and never will be committed. */
+  /** A notification that the proposals from a slot onward will never commit. */
   public record NotCommitted(long fromSlot, Refusal why) {}
 
-  /** What left. */
+  /** The messages that were sent. */
   public final List<Outgoing> sent = new ArrayList<>();
 
-  /** What waits for a write. */
+  /** The messages that are held until a write is durable. */
   public final List<Outgoing> held = new ArrayList<>();
 
-  /** What is to become durable. */
+  /** The requested log writes. */
   public final List<DurableWrite> writes = new ArrayList<>();
 
-  /** What is to be read back from the log. */
+  /** The requested log reads. */
   public final List<Load> loads = new ArrayList<>();
 
-  /** What was asked of the object store. */
+  /** The requests to the object store. */
   public final List<Asked> asked = new ArrayList<>();
 
-  /** Slots up to which the log was said to be committed. */
+  /** The reported commit slots. */
   public final List<Long> commits = new ArrayList<>();
 
-  /** Entries that proposals became. */
+  /** The entries created from proposals. */
   public final List<Entry> proposed = new ArrayList<>();
 
-  /** Why proposals were not taken. */
+  /** The reasons for rejected proposals. */
   public final List<Refusal> rejected = new ArrayList<>();
 
-  /** What was taken, and never will be committed. */
+  /** The accepted proposals that will never commit. */
   public final List<NotCommitted> notCommitted = new ArrayList<>();
 
-  /** Slots that reads must see, by the numbers of the reads. */
+  /** The slot that each read must observe, by read id. */
   public final Map<Long, Long> answers = new LinkedHashMap<>();
 
-  /** Why reads are not served, by their numbers. */
+  /** The reasons for rejected reads, by read id. */
   public final Map<Long, Refusal> rejectedReads = new LinkedHashMap<>();
 
-  /** Who was said to belong to the group. */
+  /** The reported membership configurations. */
   public final List<Configuration> members = new ArrayList<>();
 
-  /** Roles taken. */
+  /** The reported role changes. */
   public final List<RoleChange> roles = new ArrayList<>();
 
-  /** Parts of snapshots to be sent. */
+  /** The snapshot chunks to send. */
   public final List<ChunkRead> chunkReads = new ArrayList<>();
 
-  /** Parts of snapshots to be kept. */
+  /** The snapshot chunks to store. */
   public final List<ChunkWrite> chunkWrites = new ArrayList<>();
 
-  /** Snapshots that replace the state. */
+  /** The snapshots to install. */
   public final List<SnapshotRef> installs = new ArrayList<>();
 
-  /** How administrators' requests ended, by their numbers: "done", or the code of the refusal. */
+  /** The result of each admin request, by request id: "done" or the error code. */
   public final Map<Long, String> admins = new LinkedHashMap<>();
 
-  /** Why the replica stopped. */
+  /** The reasons for which the replica halted. */
   public final List<String> halts = new ArrayList<>();
 
-  /** What was noted. */
+  /** The emitted trace events. */
   public final List<Trace> traces = new ArrayList<>();
 
   private final boolean logInStore;
@@ -104,17 +101,22 @@ public final class RecordingEffects implements Effects {
     this.logInStore = logInStore;
   }
 
-  /** For a protocol whose log is on disks: it must ask nothing of an object store. */
+  /**
+   * Returns a recorder for a disk-based protocol. It fails the test on any object store request.
+   */
   public static RecordingEffects logOnDisk() {
     return new RecordingEffects(false);
   }
 
-  /** For a protocol whose log is in an object store: it must read no log back from the disk. */
+  /**
+   * Returns a recorder for a protocol whose log is in an object store. It fails the test on any log
+   * read from disk.
+   */
   public static RecordingEffects logInStore() {
     return new RecordingEffects(true);
   }
 
-  /** Token of the last write that was asked for. */
+  /** Returns the token of the last requested write. */
   public long lastToken() {
     return lastToken;
   }
@@ -211,7 +213,7 @@ public final class RecordingEffects implements Effects {
 
   private static void owed(boolean itsOwn, String effect) {
     if (!itsOwn) {
-      throw new AssertionError("a protocol of this kind has no use for " + effect);
+      throw new AssertionError("unexpected output for this kind of protocol: " + effect);
     }
   }
 

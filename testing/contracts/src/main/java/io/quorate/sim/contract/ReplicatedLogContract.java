@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class ReplicatedLogContract {
   private LogGroup group;
 
-  /** A fresh group with an empty state; closed by the test. */
+  /** Returns a new group with an empty state, which the test closes. */
   protected abstract LogGroup group();
 
   @BeforeEach
@@ -210,12 +210,15 @@ public abstract class ReplicatedLogContract {
     ReplicatedLog log = group.client();
     Receipt receipt = group.get(log.submitIdempotent(bytes("add y 1")));
     assertThat(receipt.index()).isPositive();
-    // At least once: a lost answer may have made the client repeat it.
+    // Delivery is at least once: the client may have retried after a lost response.
     assertThat(Long.parseLong(read(group, log, "get y", ReadConsistency.LINEARIZABLE)))
         .isPositive();
   }
 
-  /** What it says it did not apply is not there; so only what nobody knows may be there or not. */
+  /**
+   * Checks that a command takes effect only in the given epoch, and never if it is reported as not
+   * applied.
+   */
   @Test
   public void aCommandForOneEpochIsAppliedUnderThatOneOnly() {
     ReplicatedLog log = group.client();
@@ -334,7 +337,7 @@ public abstract class ReplicatedLogContract {
     }
   }
 
-  /** Several clients, reads and writes, and disturbances: the history must be linearizable. */
+  /** Checks that concurrent reads and writes from several clients are linearizable under faults. */
   @Test
   public void historiesAreLinearizable() {
     History history = new History();
@@ -404,7 +407,7 @@ public abstract class ReplicatedLogContract {
 
   private static ConsensusException failureOf(LogGroup group, CompletableFuture<?> answer) {
     ConsensusException failure = failureOrNull(group, answer);
-    assertThat(failure).as("a failure").isNotNull();
+    assertThat(failure).as("expected exception").isNotNull();
     return Objects.requireNonNull(failure);
   }
 

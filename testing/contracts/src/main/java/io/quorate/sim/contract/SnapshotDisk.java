@@ -7,26 +7,27 @@ import io.quorate.core.port.SnapshotStore;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The disk under a {@link SnapshotStore}. */
+/** A test adapter for the persistent state of a {@link SnapshotStore}. */
 public interface SnapshotDisk extends AutoCloseable {
 
-  /** Opens the store on this disk; there is at most one open at a time. */
+  /** Opens a store on this disk. At most one store is open at a time. */
   SnapshotStore open() throws IOException;
 
   /**
-   * This disk as it would be found if the power failed now, beside a store that is open or in the
-   * middle of a call: with everything that was synced, and any part of what was not. Empty if the
-   * adapter cannot tell.
+   * Returns a copy of this disk as a power failure would leave it, with all synced data and any
+   * part of the unsynced data. May be called while a store is open, even during one of its calls.
+   *
+   * @return the copy, or empty if the adapter does not support this
    */
   default Optional<SnapshotDisk> crashCopy() throws IOException {
     return Optional.empty();
   }
 
   /**
-   * Flips a bit of a complete snapshot, with no store open.
+   * Flips a bit in a complete snapshot. No store may be open.
    *
-   * @param offset byte within the stream
-   * @return false if the adapter has no way to do so
+   * @param offset the byte offset within the snapshot
+   * @return false if the adapter does not support this
    */
   default boolean corrupt(SnapshotRef snapshot, long offset) throws IOException {
     return false;

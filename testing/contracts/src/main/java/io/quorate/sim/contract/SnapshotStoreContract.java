@@ -29,7 +29,7 @@ public abstract class SnapshotStoreContract {
   private SnapshotDisk disk;
   private SnapshotStore store;
 
-  /** A fresh, empty disk; closed by the test. */
+  /** Returns a new, empty disk, which the test closes. */
   protected abstract SnapshotDisk snapshotDisk() throws IOException;
 
   @BeforeEach
@@ -231,7 +231,10 @@ public abstract class SnapshotStoreContract {
     assertThat(readAll(store, remote)).isEqualTo(content);
   }
 
-  /** A restart may keep what was received or drop it; the store says where to go on. */
+  /**
+   * A store may keep or drop partial snapshots on restart, but must return the offset to resume
+   * from.
+   */
   @Test
   public void receivingGoesOnAfterARestart() throws IOException {
     store.receive(remote, 0, chunk(content, 0, 400));
@@ -318,7 +321,7 @@ public abstract class SnapshotStoreContract {
     assertThat(readAll(store, first)).isEqualTo(content);
     assertThat(store.readChunk(first, 0, 100)).hasSize(100);
     assertThat(store.readChunk(second, 0, 100)).isEmpty();
-    store.prune(2, List.of(first)); // among the newest anyhow: takes nobody else's place
+    store.prune(2, List.of(first)); // a pinned snapshot does not displace a newer one
     assertThat(store.list()).containsExactly(first, third);
     store.prune(1);
     assertThat(store.list()).containsExactly(third);
@@ -358,7 +361,7 @@ public abstract class SnapshotStoreContract {
 
   private static SnapshotDisk crashCopy(SnapshotDisk disk) throws IOException {
     Optional<SnapshotDisk> copy = disk.crashCopy();
-    assumeTrue(copy.isPresent(), "the adapter cannot tell what a power failure leaves");
+    assumeTrue(copy.isPresent(), "the adapter cannot simulate a power failure");
     return copy.orElseThrow();
   }
 
@@ -383,7 +386,7 @@ public abstract class SnapshotStoreContract {
         sha256(content));
   }
 
-  /** Equality of references leaves out what is compared here. */
+  /** Compares the metadata, including the fields that {@code SnapshotRef.equals} ignores. */
   private static void assertSameIdentity(SnapshotRef found, SnapshotRef expected) {
     assertThat(found.id()).isEqualTo(expected.id());
     assertThat(found.slot()).isEqualTo(expected.slot());
@@ -410,7 +413,7 @@ public abstract class SnapshotStoreContract {
     }
   }
 
-  /** A damaged snapshot may be refused or be gone; what it gives until then is as it was. */
+  /** Asserts that reading a damaged snapshot either fails or returns only an intact prefix. */
   private static void assertChunksAreSound(
       SnapshotStore store, SnapshotRef damaged, byte[] content) {
     try {
@@ -436,7 +439,7 @@ public abstract class SnapshotStoreContract {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -65,7 +65,7 @@ final class SumGroup {
   }
 
   SimNode leader() {
-    until("a replica leads", () -> cluster.leader() != null);
+    until("a leader is elected", () -> cluster.leader() != null);
     return requireNonNull(cluster.leader());
   }
 
@@ -75,7 +75,7 @@ final class SumGroup {
     return nodes().stream().filter(node -> node != leader).toList().get(position);
   }
 
-  /** Restarts a replica with other code. */
+  /** Restarts a replica with a different state machine variant. */
   void deploy(SimNode node, Code code) {
     stop(node);
     installed.put(node.id(), code);
@@ -152,7 +152,7 @@ final class SumGroup {
   }
 
   <T> CompletableFuture<T> await(CompletableFuture<T> call) {
-    until("the call ends", call::isDone);
+    until("the call completes", call::isDone);
     return call;
   }
 

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Adds up commands of one byte. Version 2 counts them tenfold, once it is active. */
+/**
+ * A state machine that sums one-byte commands. Once version 2 is active, it multiplies each by ten.
+ */
 final class SumMachine implements StateMachine {
   /** The command on which faulty {@link Code} misbehaves. */
   static final byte TRIGGER = 7;

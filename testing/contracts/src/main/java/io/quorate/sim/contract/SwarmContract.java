@@ -15,24 +15,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every backend owes in worlds drawn from seeds: it stays right, and the worlds are rough
- * enough to show it. A test class of a backend names its swarm and its rare events; JUnit runs the
- * rest.
+ * Randomized simulation tests that every backend must pass. They check that no invariant is
+ * violated, and that the faults are severe enough to trigger the backend's rare events.
  */
 public interface SwarmContract {
-  /** First of the worlds that every build runs. */
+  /** The first seed that every build runs. */
   long FIRST = 2_000;
 
-  /** Worlds that every build runs at least; more, by tens, until the rare events were met. */
+  /**
+   * The minimum number of seeds. More are run, ten at a time, until all rare events have occurred.
+   */
   int WORLDS_MIN = 20;
 
-  /** Worlds in which the rare events must have been met. */
+  /** The number of seeds within which all rare events must occur. */
   int WORLDS_MAX = 100;
 
-  /** The group under test, with options and faults drawn from the seed. */
+  /** Returns the simulation under test, whose options and faults are derived from the seed. */
   Simulation swarm();
 
-  /** Names of what the worlds must meet: those that never came to it prove nothing about it. */
+  /** Returns the names of the coverage counters that the simulations must hit at least once. */
   List<String> rare();
 
   @Test
@@ -54,7 +55,7 @@ public interface SwarmContract {
     assertThat(met).containsKeys(rare().toArray(String[]::new));
   }
 
-  /** Those of the ordinary build, and many more. */
+  /** Runs the seeds of the regular build and 1,000 more. */
   @Test
   @Tag("slow")
   default void aLargeSwarmStaysRight() {
@@ -90,9 +91,9 @@ public interface SwarmContract {
   }
 
   /**
-   * Runs the worlds of ascending seeds; fails with the report of the first that is not right.
+   * Runs consecutive seeds, and fails with the report of the first seed that fails.
    *
-   * @return how often what was met
+   * @return the coverage counters, summed over all seeds
    */
   static Map<String, Long> staysRight(Simulation simulation, long firstSeed, int seeds) {
     Map<String, Long> met = new TreeMap<>();

@@ -13,16 +13,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state machine of the contract: named numbers and a diary, all in text.
+ * A text-based state machine for contract tests, with named counters and a list of words.
  *
  * <ul>
- *   <li>{@code add NAME N} answers the new number
- *   <li>{@code note WORD} adds a word to the diary and answers its place
- *   <li>{@code tell A,B} publishes the words, and adds them to the diary as one
- *   <li>{@code fail WORD} adds a word to the diary, and throws
- *   <li>queries: {@code get NAME}; {@code diary}, separated by blanks; {@code index} of the last
- *       command
+ *   <li>{@code add NAME N} increments a counter and returns its new value.
+ *   <li>{@code note WORD} appends a word and returns its position.
+ *   <li>{@code tell A,B} publishes each word as an event, and appends them as one word.
+ *   <li>{@code fail WORD} appends a word and then throws.
  * </ul>
+ *
+ * <p>The queries are {@code get NAME} for a counter, {@code diary} for the words separated by
+ * spaces, and {@code index} for the index of the last command.
  */
 public final class TallyMachine implements StateMachine {
   private final TreeMap<String, Long> numbers = new TreeMap<>();
@@ -30,12 +31,12 @@ public final class TallyMachine implements StateMachine {
   private long words;
   private long lastIndex;
 
-  /** A command or a query as bytes. */
+  /** Encodes a command or query as UTF-8. */
   public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** An answer as text. */
+  /** Decodes a result as UTF-8. */
   public static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);
   }

@@ -10,7 +10,7 @@ import io.quorate.core.log.Slab;
 import io.quorate.core.protocol.Proposal;
 import java.nio.charset.StandardCharsets;
 
-/** One plain command, of ASCII text. */
+/** A proposal with a single ASCII command. */
 public record TextProposal(String text) implements Proposal {
   @Override
   public int count() {

@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import org.assertj.core.data.Offset;
 
 /**
- * What a process that stops at any instruction, and a wall clock that somebody sets, must not do to
- * callers; the same on every backend. Each is told under several seeds, since it depends on who
- * gets the processor first. Backends are made anew for each world.
+ * Scenarios with process pauses and wall clock steps that every backend must pass. The pause
+ * scenarios run with several seeds, because their outcome depends on scheduling. Each run uses a
+ * new backend instance.
  */
 public final class TimeStories {
   private static final int SEEDS = 6;
@@ -30,7 +30,7 @@ public final class TimeStories {
 
   private TimeStories() {}
 
-  /** The leader stops, is replaced, and is asked by a client the moment that it goes on. */
+  /** Checks that a leader that was replaced during a pause serves no stale read when it resumes. */
   public static void stoppedLeader(Supplier<SimBackend> backend, ReadConsistency consistency) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Scenario s = Scenario.of(backend.get()).seed(seed).start();
@@ -38,13 +38,13 @@ public final class TimeStories {
       s.await(s.client(2).get(1, consistency));
       s.run(Duration.ofMillis(300));
       SimNode old = s.leader();
-      s.await(s.client(1).put(2, 5)); // it has proved just now that it leads
+      s.await(s.client(1).put(2, 5)); // the leader has just confirmed its leadership
       s.isolate(old);
       s.pause(old);
       s.untilAnotherLeads(SOON, old);
       s.await(s.client(3).put(1, 11));
       s.run(Duration.ofMillis(300));
-      Pending read = s.client(2).get(1, consistency); // still asks the old leader
+      Pending read = s.client(2).get(1, consistency); // goes to the old leader
       s.run(Duration.ofMillis(20));
       s.resume(old);
       s.run(Duration.ofMillis(50));
@@ -54,7 +54,9 @@ public final class TimeStories {
     }
   }
 
-  /** A follower stops; what it hears when it goes on is a promise from then, not from before. */
+  /**
+   * Checks that a paused follower measures a lease from when it resumes, not from before the pause.
+   */
   public static void stoppedFollower(Supplier<SimBackend> backend) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Scenario s = Scenario.of(backend.get()).seed(seed).start();
@@ -68,11 +70,11 @@ public final class TimeStories {
         s.pause(stopped);
         s.run(Duration.ofMillis(250));
         s.resume(stopped);
-        s.run(Duration.ofNanos(450_000)); // its echo arrives, then the leader is alone
+        s.run(Duration.ofNanos(450_000)); // let its acknowledgement reach the leader
         s.isolate(old);
         Pending write = s.client(3).put(1, 11);
         for (int i = 0; i < 100; i++) {
-          Pending unused = s.client(2).get(1, ReadConsistency.LEASE); // what it says is checked
+          Pending unused = s.client(2).get(1, ReadConsistency.LEASE); // verified by s.check()
           s.run(Duration.ofMillis(2));
         }
         s.heal();
@@ -83,8 +85,8 @@ public final class TimeStories {
   }
 
   /**
-   * All wall clocks are set ahead, or back, and right again, and then the group restarts with
-   * clocks that are wrong: sessions of living clients live, those of dead ones are forgotten.
+   * Checks that active sessions stay alive and abandoned sessions expire while all wall clocks are
+   * stepped and then corrected, and after the group restarts with wrong clocks.
    */
   public static void clocksThatAreSet(Supplier<SimBackend> backend, Duration by) {
     Scenario s = Scenario.of(backend.get()).seed(7).start();
@@ -110,8 +112,8 @@ public final class TimeStories {
   }
 
   /**
-   * The only replica stops for longer than sessions live: who could not be heard meanwhile was not
-   * silent.
+   * Checks that active sessions survive when the only replica pauses for longer than the session
+   * timeout.
    */
   public static void stoppedAlone(Supplier<SimBackend> backend) {
     for (int seed = 1; seed <= SEEDS; seed++) {
@@ -131,7 +133,7 @@ public final class TimeStories {
     s.cluster().nodes().forEach(node -> node.clock().step(by.toNanos()));
   }
 
-  /** For longer than a session lives without a word, two clients call now and then. */
+  /** Sends periodic commands from two clients for longer than the session timeout. */
   private static void live(Scenario s, SessionOptions options) {
     for (int i = 0; i < 12; i++) {
       s.await(s.client(1 + i % 2, options).add(1, 1));
@@ -142,7 +144,7 @@ public final class TimeStories {
   private static void forget(Scenario s) {
     long begun = s.world().now();
     DeadClient dead = new DeadClient(s.world(), s.cluster(), EXPIRY);
-    s.until(dead::isForgotten, EXPIRY.multipliedBy(2), "a dead client is forgotten");
+    s.until(dead::isForgotten, EXPIRY.multipliedBy(2), "the session of a crashed client expires");
     assertThat(s.world().now() - begun).isGreaterThan(EXPIRY.toNanos() * 9 / 10);
   }
 }

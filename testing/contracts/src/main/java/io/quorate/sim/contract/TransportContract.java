@@ -35,10 +35,10 @@ public abstract class TransportContract {
   private End a;
   private End b;
 
-  /** Fresh places; closed by the test. */
+  /** Returns a new network, which the test closes. */
   protected abstract TransportNetwork network() throws IOException;
 
-  /** One replica and what it received. Safe for several threads. */
+  /** The transport of one replica and the messages that it has received. Thread-safe. */
   private static final class End implements Transport.Listener, AutoCloseable {
     private static final int PROBE = -1;
 
@@ -92,7 +92,10 @@ public abstract class TransportContract {
       transport.send(to.self, List.of(parcels));
     }
 
-    /** Sends until something arrives: what is sent before there is a connection may be lost. */
+    /**
+     * Sends probes until one arrives, because messages may be lost before the connection is
+     * established.
+     */
     private void reach(End peer) {
       boolean reached =
           network.await(() -> {
@@ -104,13 +107,13 @@ public abstract class TransportContract {
 
     private void awaitCount(int wanted) {
       assertThat(network.await(() -> count() >= wanted))
-          .as("%s parcels at %s, there are %s", wanted, self, count())
+          .as("expected %s messages at %s, received %s", wanted, self, count())
           .isTrue();
     }
 
     private void awaitParcel(Parcel wanted) {
       assertThat(network.await(() -> received().contains(wanted)))
-          .as("%s at %s", wanted, self)
+          .as("%s arrives at %s", wanted, self)
           .isTrue();
     }
 
@@ -209,7 +212,10 @@ public abstract class TransportContract {
     }
   }
 
-  /** Nothing is thrown, and the caller is not held up: the suite's time limit would strike. */
+  /**
+   * Checks that sending to a closed peer neither throws nor blocks. Blocking would exceed the test
+   * timeout.
+   */
   @Test
   public void sendingToNobodyDropsTheMessages() throws IOException {
     byte[] large = new byte[100_000];
@@ -233,7 +239,7 @@ public abstract class TransportContract {
         a.awaitParcel(Parcel.of(2, life));
         a.forget();
       }
-      // Lost, or, if it was on its way, for the next life.
+      // This message is either lost or delivered after the peer restarts.
       a.transport.send(B, List.of(Parcel.of(3, life)));
     }
     assertThat(a.received()).containsExactly(Parcel.of(2, 1), Parcel.of(2, 2), Parcel.of(2, 3));
@@ -270,7 +276,7 @@ public abstract class TransportContract {
 
   @Test
   public void severalThreadsMaySend() throws IOException {
-    assumeTrue(network.threaded(), "one thread runs everything here");
+    assumeTrue(network.threaded(), "the adapter is single-threaded");
     a.reach(b);
     List<CompletableFuture<Void>> threads = new ArrayList<>();
     for (int lane = 0; lane < 4; lane++) {

@@ -9,30 +9,30 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Places for the replicas {@code a}, {@code b} and {@code c} of one group. */
+/** A test network that connects the replicas {@code a}, {@code b} and {@code c} of one group. */
 public interface TransportNetwork extends AutoCloseable {
 
   /**
-   * Opens the end of one replica, to be started by the test. Opened again after it was closed, it
-   * is the same replica restarted, at the same address.
+   * Opens the transport of a replica without starting it. Reopening a closed transport simulates a
+   * restart at the same address.
    */
   Transport open(NodeId self, MessageCodec codec) throws IOException;
 
-  /** Whether several threads may send: not where one thread runs everything. */
+  /** Returns true if concurrent calls are supported, or false for a single-threaded simulation. */
   default boolean threaded() {
     return true;
   }
 
   /**
-   * Lets time pass until a condition holds; the condition may be asked any number of times.
+   * Waits until a condition holds. The condition may be evaluated any number of times.
    *
-   * @return false if it did not within the patience of the adapter
+   * @return false if the wait timed out
    */
   default boolean await(BooleanSupplier condition) {
     return Await.poll(Duration.ofSeconds(20), 1_000_000, condition);
   }
 
-  /** Frees the places. */
+  /** Releases the addresses of the replicas. */
   @Override
   void close() throws IOException;
 }

@@ -10,9 +10,12 @@ public final class ClientMutants {
 
   private ClientMutants() {}
 
-  /** A session reports a refused retry as not applied, although an earlier attempt is open. */
+  /**
+   * A session reports a rejected retry as not applied, although an earlier attempt may have been
+   * applied.
+   */
   public static SourceMutant sessionIgnoresOpenAttempt() {
-    return SourceMutant.named("let one refusal decide a session command")
+    return SourceMutant.named("fail a session command after one rejection")
         .replace(
             SESSION,
             "call.openSends == 0 || ++call.rejections >= replicas",
@@ -20,19 +23,24 @@ public final class ClientMutants {
         .replace(CALL, "Errors.afterOpenAttempt(refusal)", "Errors.ofCommand(refusal)");
   }
 
-  /** An idempotent command ends as not applied, although an earlier attempt is open. */
+  /**
+   * An idempotent command is reported as not applied, although an earlier attempt may have been
+   * applied.
+   */
   public static SourceMutant oneShotIgnoresOpenAttempt() {
-    return SourceMutant.named("let one refusal decide an idempotent command")
+    return SourceMutant.named("fail an idempotent command after one rejection")
         .replace(ONE_SHOT, "otherAttemptOpen = maybeApplied;", "otherAttemptOpen = false;");
   }
 
-  /** A command ends as not applied, although another client can repeat its ticket. */
+  /**
+   * A command is reported as not applied, although another client can resubmit it with its ticket.
+   */
   public static SourceMutant ticketIgnored() {
     return SourceMutant.named("report a command with a ticket as not applied")
         .replace(SESSION, "call.ticketed = true;", "");
   }
 
-  /** A command that a repeated ticket skipped ends as applied. */
+  /** A command is reported as applied, although resubmitting a later ticket skipped it. */
   public static SourceMutant skippedIsApplied() {
     return SourceMutant.named("report a skipped command as applied")
         .replace(
@@ -46,7 +54,7 @@ public final class ClientMutants {
             """);
   }
 
-  /** A command of {@code submitAs} is sent again when its answer is late. */
+  /** The client retries a {@code submitAs} command when the response is late. */
   public static SourceMutant epochCommandRetried() {
     return SourceMutant.named("retry submitAs")
         .replace(

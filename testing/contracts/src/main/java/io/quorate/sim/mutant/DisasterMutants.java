@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Mistakes in restores and forced recoveries that all protocols with disks share. */
+/** Mutants of restore and forced recovery, shared by all disk-based protocols. */
 public final class DisasterMutants {
   private static final String NUMBERING = "io.quorate.core.log.Numbering";
   private static final String FORCED = "io.quorate.core.recovery.ForcedStart";
 
   private DisasterMutants() {}
 
-  /** Returns the mutants, each to be found by the given random histories within 40 seeds. */
+  /** Returns the mutants. The given simulation must detect each of them within 40 seeds. */
   public static List<MutantCase> foundBy(Class<? extends LongFunction<@Nullable String>> seeds) {
     MutantCase.Worlds worlds = new MutantCase.Worlds(seeds, 1, 40);
     return List.of(
@@ -33,7 +33,7 @@ public final class DisasterMutants {
             worlds,
             "is reused"),
         new MutantCase(
-            SourceMutant.named("jump relative to the data")
+            SourceMutant.named("derive the index floor from the data instead of the clock")
                 .replace(
                     NUMBERING,
                     "long clock = nowSecond + lead;",
@@ -52,6 +52,6 @@ public final class DisasterMutants {
                 .replace(
                     "io.quorate.core.apply.Applier", "events.restart(entry.firstIndex() - 1);", ""),
             worlds,
-            "a watch continues across the cut"));
+            "a watch continues across the recovery"));
   }
 }

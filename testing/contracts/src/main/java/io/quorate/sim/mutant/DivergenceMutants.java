@@ -4,7 +4,7 @@ package io.quorate.sim.mutant;
 
 import java.util.List;
 
-/** Mistakes in the runtime's handling of state machines that diverge or are upgraded. */
+/** Mutants of the runtime's divergence detection and state machine upgrades. */
 public final class DivergenceMutants {
   private static final String CALLS = "apply.StateMachineCalls";
   private static final String GUARD = "runtime.apply.ApplyGuard";

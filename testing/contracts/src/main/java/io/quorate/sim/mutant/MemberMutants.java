@@ -2,23 +2,23 @@
 
 package io.quorate.sim.mutant;
 
-/** Rules of member changes that all protocols with disks share; each is broken by itself. */
+/** Mutants that each break one membership rule shared by the disk-based protocols. */
 public final class MemberMutants {
   /**
-   * Where removed replicas are found out as they greet others; what comes after that is tried
-   * without it.
+   * The class that detects removed replicas during the handshake. Mutants disable this check to
+   * test the safeguards behind it.
    */
   public static final String GREETING = "io.quorate.core.group.peers.PeerCheck";
 
-  /** How. */
+  /** The source text of the membership check in the handshake. */
   public static final String ADMIT = "Verdict verdict = checkMembers();";
 
-  /** Not at all. */
+  /** A replacement for {@link #ADMIT} that skips the check. */
   public static final String ADMIT_ALL = "Verdict verdict = null;";
 
   private MemberMutants() {}
 
-  /** Whoever has a copy of the log counts. */
+  /** Learners count toward the quorum. */
   public static SourceMutant learnersVote() {
     return SourceMutant.named("count a learner's vote")
         .replace(
@@ -27,16 +27,16 @@ public final class MemberMutants {
             "LEARNER(true, true, \"learner\")");
   }
 
-  /** A replica that the group goes on without is not told so. */
+  /** A removed replica is not notified of its removal. */
   public static SourceMutant removedGoesOn() {
-    return SourceMutant.named("let a removed replica go on")
+    return SourceMutant.named("keep a removed replica running")
         .replace(
             "io.quorate.core.group.peers.Place",
             "return word.slot() > since ? Fate.REMOVED : Fate.AHEAD;",
             "return Fate.AHEAD;");
   }
 
-  /** A replica believes any peer that has the right names. */
+  /** A replica accepts a peer with matching names but a different group id. */
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
@@ -45,18 +45,19 @@ public final class MemberMutants {
             "false &&");
   }
 
-  /** The next leader may have begun to undo what this one builds on. */
+  /** A leader starts a membership change before the previous one is committed. */
   public static SourceMutant twoChangesAtOnce() {
     return SourceMutant.named(
-            "change the members while the last change may be undone (rule: Finish one change before"
-                + " the next)")
+            "start a change before the last one commits (rule: Finish one change before the next)")
         .replace(
             "io.quorate.core.quorum.MembershipChange",
             "return leader.configurations().slot() <= leader.commit();",
             "return true;");
   }
 
-  /** A damaged configuration goes unread when a snapshot takes its place. */
+  /**
+   * A replica keeps its old configuration when a snapshot replaces a damaged configuration entry.
+   */
   public static SourceMutant snapshotNamesNobody() {
     String log = "io.quorate.core.entries.EntryLog";
     return SourceMutant.named(
@@ -65,19 +66,23 @@ public final class MemberMutants {
         .replace(log, "!membersUnreadThrough(cut.slot())", "true");
   }
 
-  /** All voters are to go in one step, which none of them can lead. */
+  /** All voters are removed in a single step, so none of them can lead the change. */
   public static SourceMutant allVotersGoAtOnce() {
-    return SourceMutant.named("let all voters go at once")
+    return SourceMutant.named("remove all voters in one step")
         .replace(
             "io.quorate.core.group.ChangeRules",
             "allGo ? Part.LEAVING : Part.OUTGOING",
             "Part.OUTGOING");
   }
 
-  /** A newcomer gets one snapshot after the other, and never its vote. */
+  /**
+   * The leader compacts entries that a new member needs, so it keeps receiving snapshots and is
+   * never promoted.
+   */
   public static SourceMutant cutBehindSentSnapshot() {
     return SourceMutant.named(
-            "cut what a newcomer needs next (rule: Keep the log behind a snapshot that was sent)")
+            "compact entries that a new member needs (rule: Keep the log behind a snapshot that was"
+                + " sent)")
         .replace("io.quorate.core.quorum.CatchUp", "sent = slot;", "sent = NONE;");
   }
 }

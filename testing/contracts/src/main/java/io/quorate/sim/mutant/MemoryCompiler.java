@@ -25,14 +25,14 @@ import javax.tools.ToolProvider;
 final class MemoryCompiler {
   private MemoryCompiler() {}
 
-  /** Returns the bytes of all classes that come out, by name. */
+  /** Returns the bytecode of all generated classes, by class name. */
   static Map<String, byte[]> compile(String title, Map<String, String> sources) {
     if (sources.isEmpty()) {
       return Map.of();
     }
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
-      throw new AssertionError("mutants need a JDK; this JVM has no compiler");
+      throw new AssertionError("this JVM has no compiler; run the mutation tests on a JDK");
     }
     List<JavaFileObject> units = new ArrayList<>();
     sources.forEach((name, text) -> units.add(new Source(name, text)));

@@ -9,47 +9,50 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A mutant, where it shows itself, and what is to be seen of it.
+ * A mutant and the test that must detect it.
  *
- * @param found part of what the checks say; empty if it does not matter what
+ * @param found a substring of the expected failure message, or empty to accept any failure
  */
 public record MutantCase(SourceMutant mutant, Scene scene, String found) {
 
-  /** Where a mutant shows itself. */
+  /** A way to detect a mutant. */
   public sealed interface Scene {}
 
   /**
-   * Worlds drawn from seeds, tried in ascending order.
+   * A range of simulation seeds, tried in ascending order.
    *
-   * @param noticed what was noticed in the world of a seed, null if nothing
-   * @param firstSeed known to be enough when this was written, so that one world is, as a rule
-   * @param seeds how many are tried if it no longer is, since seeds mean another world after each
-   *     change of what is drawn
+   * @param noticed a function that runs a seed and returns its failure message, or null if it
+   *     passed
+   * @param firstSeed a seed known to detect the mutant, so that one run is usually enough
+   * @param seeds the maximum number of seeds to try, since changes to the simulator alter what a
+   *     seed does
    */
   public record Worlds(
       Class<? extends LongFunction<@Nullable String>> noticed, long firstSeed, int seeds)
       implements Scene {}
 
   /**
-   * A test of the module, which on the shipped code runs by itself.
+   * A JUnit test that also runs on the unmodified code.
    *
-   * @param method its test method, without parameters
+   * @param method the name of a test method without parameters
    */
   public record Story(Class<?> test, String method) implements Scene {}
 
-  /** A mutant that fails a test, and what the test then says. */
+  /** Returns a case in which a test method must fail with the given message. */
   public static MutantCase story(SourceMutant mutant, Class<?> test, String method, String found) {
     return new MutantCase(mutant, new Story(test, method), found);
   }
 
-  /** Fails unless the mutant is noticed, and the shipped code is not in the same world. */
+  /**
+   * Asserts that the mutant is detected, and that the unmodified code passes with the same seed.
+   */
   void check() throws ReflectiveOperationException {
     switch (scene) {
       case Worlds worlds -> check(worlds);
       case Story story -> {
         assertThat(
                 SourceMutant.storyOf(story.test(), story.method()).isAnnotationPresent(Test.class))
-            .as("%s is a test that is run on the shipped code, too", story)
+            .as("%s must have @Test, so that it also runs on the unmodified code", story)
             .isTrue();
         assertThat(mutant.tell(story.test(), story.method()))
             .as("%s on the mutant \"%s\"", story, mutant)
@@ -61,11 +64,13 @@ public record MutantCase(SourceMutant mutant, Scene scene, String found) {
 
   private void check(Worlds worlds) throws ReflectiveOperationException {
     SourceMutant.Sighting seen = mutant.hunt(worlds.noticed(), worlds.firstSeed(), worlds.seeds());
-    assertThat(seen).as("\"%s\" is noticed by one of %s", mutant, worlds).isNotNull();
+    assertThat(seen).as("mutant \"%s\" is detected by %s", mutant, worlds).isNotNull();
     if (seen != null) {
       assertThat(seen.failure()).contains(found);
       LongFunction<?> shipped = (LongFunction<?>) MutantLoader.made(worlds.noticed());
-      assertThat(shipped.apply(seen.seed())).as("the shipped code, seed %s", seen.seed()).isNull();
+      assertThat(shipped.apply(seen.seed()))
+          .as("failure of the unmodified code with seed %s", seen.seed())
+          .isNull();
     }
   }
 }

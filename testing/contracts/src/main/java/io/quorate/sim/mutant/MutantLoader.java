@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the product and its tests anew from the class path, with some classes replaced; everything
- * else comes from the parent.
+ * Reloads all Quorate classes, including tests, and replaces the mutated ones. Delegates all other
+ * classes to the parent loader.
  */
 final class MutantLoader extends URLClassLoader {
   private static final String OURS = "io.quorate.";
@@ -24,20 +24,23 @@ final class MutantLoader extends URLClassLoader {
     this.replaced = replaced;
   }
 
-  /** Where surefire has put a path that is too long for a command line, else the plain path. */
+  /**
+   * Returns the test class path. Surefire passes it in a separate property, because it may be too
+   * long for a command line.
+   */
   static String classPath() {
     String surefire = System.getProperty("surefire.test.class.path");
     return surefire == null ? System.getProperty("java.class.path", "") : surefire;
   }
 
-  /** What happens to an object of this loader's classes. */
+  /** An action on an instance of a reloaded class. */
   interface Use<R extends @Nullable Object> {
     R with(Object object) throws ReflectiveOperationException;
   }
 
   /**
-   * Makes an object with its constructor without parameters, and uses it as a program of these
-   * classes would.
+   * Instantiates a class with its no-argument constructor, and runs the action with this loader as
+   * the context class loader.
    */
   <R extends @Nullable Object> R use(String className, Use<R> use) {
     Thread thread = Thread.currentThread();
@@ -52,7 +55,7 @@ final class MutantLoader extends URLClassLoader {
     }
   }
 
-  /** An object of a class that need not be public. */
+  /** Instantiates a class, which need not be public. */
   static Object made(Class<?> type) throws ReflectiveOperationException {
     Constructor<?> constructor = type.getDeclaredConstructor();
     constructor.setAccessible(true);
@@ -84,7 +87,7 @@ final class MutantLoader extends URLClassLoader {
         urls[i] = new File(places[i]).toURI().toURL();
       }
     } catch (MalformedURLException e) {
-      throw new IllegalStateException("class path has no URLs: " + classPath(), e);
+      throw new IllegalStateException("invalid class path: " + classPath(), e);
     }
     return urls;
   }

@@ -10,17 +10,17 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The test of the simulator: what it would not notice, it does not test. Every rule of a protocol
- * is broken by itself; most mutants are shown by a few seeds, the deep ones by worlds of their own
- * or by the story of what the rule forbids.
+ * Mutation tests that verify that the simulator detects protocol bugs. Each mutant breaks one rule.
+ * A few random seeds detect most mutants; the others need a dedicated simulation or a scripted
+ * scenario.
  */
 @Execution(ExecutionMode.CONCURRENT)
 public interface MutantSuite {
 
-  /** The broken rules. */
+  /** Returns the mutants to test. */
   List<MutantCase> mutants();
 
-  /** One test a mutant, by its name. */
+  /** Returns one test for each mutant, named after it. */
   @TestFactory
   default Stream<DynamicTest> theMutantIsNoticed() {
     return mutants().stream()

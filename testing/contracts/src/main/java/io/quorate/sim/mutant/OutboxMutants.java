@@ -2,7 +2,7 @@
 
 package io.quorate.sim.mutant;
 
-/** Rules of timers and effects, which no backend changes; each is broken by itself. */
+/** Mutants that each break one rule of timers and effects. They apply to every backend. */
 public final class OutboxMutants {
   private static final String DOOR = "io.quorate.core.runtime.replica.RequestHandler";
   private static final String KEEPER = "io.quorate.core.runtime.apply.TimerProposer";
@@ -12,7 +12,7 @@ public final class OutboxMutants {
 
   private OutboxMutants() {}
 
-  /** A new leader attempts what its state says, though that may lack what its predecessor did. */
+  /** A new leader runs effects before it has applied all entries of the previous leader. */
   public static SourceMutant beforeBarrier() {
     return SourceMutant.named("run effects before the barrier")
         .replace(
@@ -21,7 +21,7 @@ public final class OutboxMutants {
             "read(ReadConsistency.local(0), NOTHING, question, sink, tag);");
   }
 
-  /** Whoever knows a leader takes himself for one. */
+  /** Any replica that knows the leader runs effects. */
   public static SourceMutant onFollower() {
     return SourceMutant.named("run effects on a follower")
         .replace(
@@ -34,7 +34,7 @@ public final class OutboxMutants {
             "return present.epoch() == under;");
   }
 
-  /** The log has it that an effect is done, and then it is attempted. */
+  /** An effect is logged as completed before it runs. */
   public static SourceMutant acknowledgedFirst() {
     return SourceMutant.named("acknowledge an effect before running it")
         .replace(
@@ -47,26 +47,26 @@ public final class OutboxMutants {
             """);
   }
 
-  /** The receiver takes each attempt for another effect. */
+  /** Each retry has a different idempotency key, so the receiver cannot deduplicate it. */
   public static SourceMutant keyOfAttempt() {
     return SourceMutant.named("give a retry a new key")
         .replace(RUNNER, "effect.idempotencyKey(group)", "effect.idempotencyKey(group) + number");
   }
 
-  /** Timers fire when the leader's wall clock says so, wherever somebody set it. */
+  /** Timers use the leader's wall clock instead of consensus time. */
   public static SourceMutant timersByWallClock() {
     return SourceMutant.named("fire timers by the wall clock")
         .replace(KEEPER, "time.at(now, floorNanos).wallNanos();", "now.wallNanos();")
         .replace(OUTBOX, "if (timer.dueNanos() > timeNanos) {", "if (false) {");
   }
 
-  /** Who restores a snapshot knows no timers. */
+  /** Snapshots omit pending timers. */
   public static SourceMutant timersNotSaved() {
     return SourceMutant.named("lose timers in a snapshot")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(new Timer[0], effects.toArray())");
   }
 
-  /** Who restores a snapshot knows no effects. */
+  /** Snapshots omit pending effects. */
   public static SourceMutant effectsNotSaved() {
     return SourceMutant.named("lose effects in a snapshot")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(timers.toArray(), new WaitingEffect[0])");

@@ -9,25 +9,25 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What the protocols do without each {@link Rule}. The same replacements make mutants, in which a
- * rule is gone, and the copies for {@code ./quorate sim --without} and the lab, which ask whether
- * it is left out.
+ * Source replacements that disable each {@link Rule}. They produce both mutants, in which a rule is
+ * always disabled, and the class copies for {@code ./quorate sim --without} and the lab, which can
+ * disable it at run time.
  */
 public final class RuleMutants {
   private static final String PIPELINE = "io.quorate.s3.protocol.append.Pipeline";
 
   private RuleMutants() {}
 
-  /** The protocols without a rule. */
+  /** Returns a mutant that disables the rule. */
   public static SourceMutant without(Rule rule) {
     return add(
-        SourceMutant.named(rule.word() + " left out (rule: " + rule.heading() + ")"), rule, "true");
+        SourceMutant.named(rule.word() + " disabled (rule: " + rule.heading() + ")"), rule, "true");
   }
 
   /**
-   * Compiles the copies.
+   * Compiles the class copies in which rules can be disabled at run time.
    *
-   * @param args the folder for their classes
+   * @param args the output directory
    */
   public static void main(String[] args) throws IOException {
     Path folder = Path.of(args[0]);
@@ -39,7 +39,7 @@ public final class RuleMutants {
   }
 
   private static Map<String, byte[]> copies() {
-    SourceMutant all = SourceMutant.named("rules that can be left out");
+    SourceMutant all = SourceMutant.named("rules that can be disabled");
     for (Rule rule : Rule.values()) {
       all = add(all, rule, Rule.class.getName() + '.' + rule.name() + ".isOff()");
     }
@@ -47,9 +47,9 @@ public final class RuleMutants {
   }
 
   /**
-   * Adds a rule.
+   * Adds the replacements for a rule to a mutant.
    *
-   * @param off Java for whether it is left out
+   * @param off a Java expression that is true if the rule is disabled
    */
   private static SourceMutant add(SourceMutant to, Rule rule, String off) {
     return switch (rule) {

@@ -16,8 +16,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One or more shipped classes with a piece of their source replaced. The rest of the class path is
- * what the test runs on.
+ * A set of text replacements in the source of production classes. All other classes come unchanged
+ * from the test class path.
  *
  * <pre>{@code
  * Sighting seen = SourceMutant.named("acknowledge before sync")
@@ -25,23 +25,23 @@ import org.jspecify.annotations.Nullable;
  *     .hunt(Swarm.class, 1, 10);
  * }</pre>
  *
- * <p>The text to replace must be found exactly once: a mutant whose rule was rewritten fails its
- * test instead of silently changing nothing. Immutable.
+ * <p>The text to replace must occur exactly once, so that an outdated mutant fails its test instead
+ * of silently changing nothing. This class is immutable.
  */
 public final class SourceMutant {
 
   /**
-   * What the checks saw of a mutant.
+   * A failure that a mutant caused in a simulation.
    *
-   * @param seed of the world in which they did
-   * @param failure what they said
+   * @param seed the failing seed
+   * @param failure the failure message
    */
   public record Sighting(long seed, String failure) {}
 
   /**
-   * One replacement.
+   * A text replacement in one source file.
    *
-   * @param className of a top-level class
+   * @param className the name of a top-level class
    */
   private record Replacement(String className, String before, String after) {}
 
@@ -53,17 +53,22 @@ public final class SourceMutant {
     this.replacements = replacements;
   }
 
-  /** A mutant that replaces nothing yet: what it runs is the shipped code, in its own classes. */
+  /**
+   * Returns a mutant without replacements, which runs the unmodified code in its own class loader.
+   */
   public static SourceMutant named(String name) {
     return new SourceMutant(name, List.of());
   }
 
-  /** The same with one more replacement in the source of a top-level class. */
+  /** Returns a copy of this mutant with an additional replacement in a top-level class. */
   public SourceMutant replace(Class<?> shipped, String before, String after) {
     return replace(shipped.getName(), before, after);
   }
 
-  /** The same for a class that the test cannot name. */
+  /**
+   * Returns a copy of this mutant with an additional replacement, for a class that is not
+   * accessible to the test.
+   */
   public SourceMutant replace(String className, String before, String after) {
     List<Replacement> more = new ArrayList<>(replacements);
     more.add(new Replacement(className, before, after));
@@ -76,7 +81,7 @@ public final class SourceMutant {
    * @deprecated Omit the module, which is now found from the class.
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // This module does not depend on that annotation.
+  @SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency.
   public SourceMutant replace(String module, Class<?> shipped, String before, String after) {
     return replace(shipped, before, after);
   }
@@ -87,17 +92,17 @@ public final class SourceMutant {
    * @deprecated Omit the module, which is now found from the class.
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // This module does not depend on that annotation.
+  @SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency.
   public SourceMutant replace(String module, String className, String before, String after) {
     return replace(className, before, after);
   }
 
-  /** What breaks the rule, in a few words. */
+  /** Returns a short description of the injected bug. */
   public String name() {
     return name;
   }
 
-  /** The source of the replaced classes, by class name. */
+  /** Returns the mutated sources, by class name. */
   public Map<String, String> sources() {
     Map<String, String> sources = new TreeMap<>();
     for (Replacement replacement : replacements) {
@@ -111,12 +116,12 @@ public final class SourceMutant {
   }
 
   /**
-   * Compiles the mutant and tries worlds on it, seed after seed, until something is noticed.
+   * Compiles the mutant and runs consecutive seeds until one fails. All of {@code io.quorate} is
+   * reloaded for this call, so the mutant shares no state with the test.
    *
-   * @param worlds what was noticed in the world of a seed, null if nothing; with a constructor
-   *     without parameters. All of {@code io.quorate} is loaded anew for this call, so it shares no
-   *     state with the test
-   * @return null if nothing was noticed in any
+   * @param worlds a function that runs a seed and returns its failure message, or null if it
+   *     passed; it needs a no-argument constructor
+   * @return the first failure, or null if all seeds passed
    * @throws AssertionError if a replacement does not apply or does not compile
    */
   public @Nullable Sighting hunt(
@@ -135,7 +140,7 @@ public final class SourceMutant {
         });
   }
 
-  /** A test method of a class, or of a contract that it keeps. */
+  /** Finds a test method that the class declares or inherits. */
   static Method storyOf(Class<?> test, String method) throws NoSuchMethodException {
     for (Method own : test.getDeclaredMethods()) {
       if (own.getName().equals(method)) {
@@ -146,9 +151,9 @@ public final class SourceMutant {
   }
 
   /**
-   * Compiles the mutant and runs a test method on it, in classes of its own as {@link #hunt} does.
+   * Compiles the mutant and runs a test method on it, in a separate class loader.
    *
-   * @return why the test failed; null if it did not
+   * @return the failure message, or null if the test passed
    * @throws AssertionError if a replacement does not apply or does not compile
    */
   public @Nullable String tell(Class<?> test, String method) {

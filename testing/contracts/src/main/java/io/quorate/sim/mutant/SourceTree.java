@@ -26,7 +26,8 @@ public final class SourceTree {
       directory = directory.getParent();
     }
     if (directory == null) {
-      throw new AssertionError("the sources are not above " + Path.of("").toAbsolutePath());
+      throw new AssertionError(
+          "cannot find the repository root in any parent of " + Path.of("").toAbsolutePath());
     }
     return directory;
   }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * SPI: Tests of the tests: breaks one rule in the source of a shipped class, and runs the checks on
- * what comes out. The product needs no switches for that.
+ * SPI: Mutation testing. A mutant breaks one rule in the source of a production class, and the
+ * tests must detect it. Production code needs no test switches for this.
  *
  * <p>Starting points: {@link io.quorate.sim.mutant.SourceMutant}, and {@link
  * io.quorate.sim.mutant.MutantSuite}, which a backend's test implements.

@@ -9,27 +9,27 @@ import io.quorate.core.log.EntryKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log, named by its last entry: each entry knows the one before, so nothing is ever compacted.
+ * An immutable log, represented as a linked list from its last entry. It is never compacted.
  *
- * @param members those that decide from here on
- * @param before the log without this entry; null if there is none
+ * @param members the configuration in effect after this entry
+ * @param before the log without this entry, or null for the empty log
  */
 public record Chain(
     long slot, long epoch, ChainHash hash, Configuration members, @Nullable Chain before) {
 
-  /** The log without any entry, of a group with these founders. */
+  /** Returns the empty log of a group with the given initial members. */
   public static Chain empty(Configuration founders) {
     return new Chain(0, 0, ChainHash.ROOT, founders, null);
   }
 
-  /** The log with one more entry. */
+  /** Returns this log with the entry appended. */
   public Chain and(Entry entry) {
     Configuration next =
         entry.kind() == EntryKind.CONFIGURATION ? Configuration.decode(entry.body()) : members;
     return new Chain(entry.slot(), entry.epoch(), entry.hash(), next, this);
   }
 
-  /** The log up to this slot; the whole if it is shorter. */
+  /** Returns the prefix up to a slot, or the whole log if it is shorter. */
   public Chain upTo(long wanted) {
     Chain at = this;
     while (at.slot > wanted && at.before != null) {
@@ -38,12 +38,12 @@ public record Chain(
     return at;
   }
 
-  /** Whether this log is the beginning of the other one, or all of it. */
+  /** Returns true if this log is a prefix of the other log, or equal to it. */
   public boolean begins(Chain other) {
     return other.upTo(slot).hash.equals(hash);
   }
 
-  /** The beginning that both logs have in common. */
+  /** Returns the longest common prefix of the two logs. */
   public Chain common(Chain other) {
     Chain at = upTo(other.slot);
     while (!at.begins(other) && at.before != null) {

@@ -8,42 +8,44 @@ import io.quorate.core.log.DurableWrite;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
-/** What the disk of a replica may hold, while writes are on their way to it. */
+/** Tracks the possible states of a replica's disk while writes are in flight. */
 public final class Disk {
   private record Written(long token, byte[] hardState, Chain log) {}
 
   private final ArrayDeque<Written> written = new ArrayDeque<>();
 
-  /** An empty disk. */
+  /** Creates an empty disk. */
   public Disk(Chain empty) {
     written.add(new Written(0, new byte[0], empty));
   }
 
-  /** A write sets out, which leaves this log. */
+  /** Records the start of a write that results in the given log. */
   public void write(DurableWrite write, Chain log) {
     byte[] hardState = write.hardState();
     byte[] kept = written.getLast().hardState;
     written.add(new Written(write.token(), hardState == null ? kept : hardState, log));
   }
 
-  /** All writes up to this one are durable. */
+  /** Marks all writes up to the token as durable. */
   public void persisted(long token) {
     while (written.size() > 1 && written.getFirst().token < token) {
       written.removeFirst();
     }
   }
 
-  /** The log that is surely durable. */
+  /** Returns the log that is known to be durable. */
   public Chain durable() {
     return written.getFirst().log;
   }
 
-  /** The log as it is once all writes are durable. */
+  /** Returns the log that results once all writes are durable. */
   public Chain last() {
     return written.getLast().log;
   }
 
-  /** A replica starts: what it finds must be what one of the writes has left. */
+  /**
+   * Checks that the state recovered after a restart is the result of one of the recorded writes.
+   */
   public void restart(DurableState found) {
     byte[] bytes = found.hardState();
     byte[] hardState = bytes == null ? new byte[0] : bytes;
@@ -55,6 +57,6 @@ public final class Disk {
         return;
       }
     }
-    throw new InvariantViolation("what the disk holds is not what any write has left there");
+    throw new InvariantViolation("the recovered disk state does not match any recorded write");
   }
 }

@@ -13,7 +13,7 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.sim.oracle.ForwardingCore;
 
-/** A backend as it ships, where somebody has to explain each step of each replica. */
+/** Wraps a backend and checks every step of every replica against a specification. */
 public record ExplainedBackend(Backend backend, Explainer explainer) implements Backend {
 
   @Override

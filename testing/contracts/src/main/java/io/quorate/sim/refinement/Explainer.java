@@ -10,18 +10,18 @@ import io.quorate.core.protocol.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains what the replicas of one group do by actions of a specification. What it cannot explain
- * it throws as a violation.
+ * Maps the steps of a group's replicas to actions of a specification. Throws an invariant violation
+ * for any step that the specification does not allow.
  */
 public interface Explainer {
 
-  /** A replica starts, and finds this on its disk. */
+  /** Called when a replica starts, with the state recovered from its disk. */
   void restoring(NodeId node, Configuration founders, DurableState found);
 
   /**
-   * A replica has reacted.
+   * Called after a replica has processed an input.
    *
-   * @param event null: to its start
+   * @param event the input, or null if the replica has just started
    */
   void stepped(NodeId node, @Nullable Event event, StepEffects effects, ReplicaStatus after);
 }

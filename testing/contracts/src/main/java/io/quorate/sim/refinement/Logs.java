@@ -14,12 +14,12 @@ import java.util.Map;
 public final class Logs {
   private final Map<ChainHash, Chain> logs = new HashMap<>();
 
-  /** Those of a group that begins with this one. */
+  /** Creates a history that contains only the empty log. */
   public Logs(Chain empty) {
     logs.put(empty.hash(), empty);
   }
 
-  /** The log whose last entry has this hash. */
+  /** Returns the log whose last entry has this hash. */
   public Chain of(ChainHash hash) {
     Chain log = logs.get(hash);
     if (log == null) {
@@ -28,17 +28,20 @@ public final class Logs {
     return log;
   }
 
-  /** The log that ends with this slot of this epoch: no leader fills one twice. */
+  /**
+   * Returns the log that ends at this slot and epoch. It is unique, because a leader writes each
+   * slot only once.
+   */
   public Chain named(long slot, long epoch) {
     for (Chain log : logs.values()) {
       if (log.slot() == slot && log.epoch() == epoch) {
         return log;
       }
     }
-    throw new InvariantViolation("nobody ever filled slot " + slot + " in epoch " + epoch);
+    throw new InvariantViolation("no replica ever wrote slot " + slot + " in epoch " + epoch);
   }
 
-  /** What the write makes of a log. */
+  /** Returns the result of applying a write to a log. */
   public Chain after(Chain log, DurableWrite write) {
     Chain made = write.truncateFrom() > 0 ? log.upTo(write.truncateFrom() - 1) : log;
     LogBase base = write.base();

@@ -14,7 +14,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The effects of one step that a specification knows of; all are passed on. */
+/** Records the protocol outputs of one step that are relevant to a specification. */
 public final class StepEffects {
   /** A request to the object store. */
   public record Asked(long requestId, ObjectRequest request) {}
@@ -28,47 +28,49 @@ public final class StepEffects {
   private long installed;
   private long led;
 
-  /** What is to be made durable, in this order. */
+  /** Returns the requested writes, in order. */
   public List<DurableWrite> writes() {
     return writes;
   }
 
-  /** Messages that left at once. */
+  /** Returns the messages that were sent immediately. */
   public List<Outgoing> sent() {
     return sent;
   }
 
-  /** Messages that leave once the writes of the step are durable. */
+  /** Returns the messages that are sent once the writes of this step are durable. */
   public List<Outgoing> released() {
     return released;
   }
 
-  /** Requests to the object store, in this order. */
+  /** Returns the requests to the object store, in order. */
   public List<Asked> asked() {
     return asked;
   }
 
-  /** From which slot on proposals were said never to be committed; else the largest number. */
+  /**
+   * Returns the first slot reported as not committed, or {@code Long.MAX_VALUE} if there is none.
+   */
   public long denied() {
     return denied;
   }
 
-  /** Slot of the snapshot that took the place of the state; 0 if none did. */
+  /** Returns the slot of the installed snapshot, or 0 if there is none. */
   public long installed() {
     return installed;
   }
 
-  /** The last slot that was called committed; 0 if none was. */
+  /** Returns the last slot reported as committed, or 0 if there is none. */
   public long committed() {
     return committed;
   }
 
-  /** The last epoch of which it called itself the leader; 0 if it did not. */
+  /** Returns the last epoch in which the replica became leader in this step, or 0 if it did not. */
   public long led() {
     return led;
   }
 
-  /** Passes effects on, and keeps what matters. */
+  /** Returns a proxy that records the relevant outputs and forwards all outputs to {@code out}. */
   Effects before(Effects out) {
     return (Effects)
         Proxy.newProxyInstance(

@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Holds simulated replicas against a specification: whatever one does in a step must be
- * what some actions of the specification do, too. What a protocol's specification says, its own
- * tests know; here is what they share.
+ * Internal: Shared support for refinement tests, which check that every step of a simulated replica
+ * corresponds to actions of a specification. The specifications are in the tests of each backend.
  *
  * <p>Starting point: {@link io.quorate.sim.refinement.ExplainedBackend}.
  */

@@ -25,10 +25,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The runtime gives a backend what it needs. */
+/** Tests that the runtime honors the requirements that a backend declares. */
 final class BackendNeedsTest {
 
-  /** A protocol that wants a snapshot every few slots. */
+  /** A backend that requires a snapshot every five slots. */
   private record Needy(Backend toy) implements Backend {
     @Override
     public Needs needs() {

@@ -12,7 +12,7 @@ import io.quorate.sim.world.World;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Nested;
 
-/** The simulated store keeps what every store promises, on a good day and on a bad one. */
+/** Runs the object store contract on the simulated store, with and without faults. */
 final class SimObjectStoreContractTest {
 
   @Nested

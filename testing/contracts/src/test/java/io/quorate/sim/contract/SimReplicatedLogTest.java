@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The shipped client library and runtime, over a protocol that is as simple as can be. */
+/**
+ * Runs the replicated log contract on the production client and runtime, with a minimal protocol.
+ */
 final class SimReplicatedLogTest extends ReplicatedLogContract {
   private static final ClientOptions OPTIONS =
       new ClientOptions(

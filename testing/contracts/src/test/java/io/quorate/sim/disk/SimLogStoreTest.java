@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The simulated log keeps the contract of the real one, and breaks as it says. */
+/** Runs the log store contract on the simulated store, and tests its fault injection. */
 final class SimLogStoreTest extends LogStoreContract {
   private static final class Disk implements LogDisk {
     private final SimDisk disk = new SimDisk();
@@ -108,18 +108,18 @@ final class SimLogStoreTest extends LogStoreContract {
     DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
     assertThat(found.epochs().lastSlot()).isEqualTo(50);
     disk.losePower();
-    assertThat(disk.lastSlot()).as("promised and gone").isEqualTo(50);
+    assertThat(disk.lastSlot()).as("last slot after power loss").isEqualTo(50);
   }
 
   @Test
   void aStoreThatBelievesItsMemoryIsNoticed() {
     SourceMutant mutant =
-        SourceMutant.named("believe what is read")
+        SourceMutant.named("trust the page cache after a failed sync")
             .replace(SimLogStore.class, "disk.writeAgain();", "");
     assertThat(
             mutant.tell(
                 SimLogStoreTest.class, "whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts"))
-        .contains("promised and gone");
+        .contains("last slot after power loss");
   }
 
   private static SimDisk failedSync() {
@@ -150,7 +150,9 @@ final class SimLogStoreTest extends LogStoreContract {
     assertThat(found.headCertain()).isFalse();
     assertThat(found.hardState()).containsExactly(3);
     assertThat(found.committed()).isEqualTo(24);
-    assertThat(disk.holds(5, log.entry(5).hash())).as("for the oracle").isTrue();
+    assertThat(disk.holds(5, log.entry(5).hash()))
+        .as("the oracle still counts the lost entry")
+        .isTrue();
 
     disk.loseTail(1);
     assertThat(disk.lastSlot()).isEqualTo(5);

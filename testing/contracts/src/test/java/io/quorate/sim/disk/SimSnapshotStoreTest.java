@@ -8,7 +8,7 @@ import io.quorate.sim.contract.SnapshotDisk;
 import io.quorate.sim.contract.SnapshotStoreContract;
 import io.quorate.sim.world.CrashSwitch;
 
-/** The simulated snapshots keep the contract of the real ones. */
+/** Runs the snapshot store contract on the simulated store. */
 final class SimSnapshotStoreTest extends SnapshotStoreContract {
   private static final class Disk implements SnapshotDisk {
     private final SimDisk disk = new SimDisk();
@@ -20,7 +20,7 @@ final class SimSnapshotStoreTest extends SnapshotStoreContract {
 
     @Override
     public boolean corrupt(SnapshotRef snapshot, long offset) {
-      return false; // damage is known at once here, while the real one finds it in the bytes
+      return false; // the simulator flags snapshots as corrupt instead of changing their bytes
     }
   }
 

@@ -19,7 +19,7 @@ final class SourceMutantTest {
   private static final Sighting ACCEPTED = new Sighting(5, "accepted in run 1");
   private static final String CHECK = "if (entry.slot() != disk.lastSlot() + 1 ||";
 
-  /** What a store does with an entry that does not follow. */
+  /** Reports a failure if the store accepts a write that leaves a gap in the log. */
   static final class WriteWithGap implements LongFunction<@Nullable String> {
     static int runs;
 
@@ -37,7 +37,6 @@ final class SourceMutantTest {
     }
   }
 
-  /** Notices something in the world of one seed. */
   static final class OnlySeven implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -45,18 +44,17 @@ final class SourceMutantTest {
     }
   }
 
-  /** A test that is told on a mutant. */
+  /** A test to run on a mutant. */
   static final class Story {
     void writeWithGap() {
-      assertThat(new WriteWithGap().apply(1)).as("what became of it").isNull();
+      assertThat(new WriteWithGap().apply(1)).as("outcome of the write").isNull();
     }
   }
 
-  /** Fails by itself. */
   static final class Failing implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      throw new IllegalStateException("on purpose");
+      throw new IllegalStateException("injected failure");
     }
   }
 
@@ -71,7 +69,7 @@ final class SourceMutantTest {
         SourceMutant.named("no link check").replace(MemoryLogStore.class, CHECK, "if (false &&");
 
     assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
-    // Each run has classes of its own.
+    // Each run reloads the classes, which resets the static counter.
     assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
     assertThat(new WriteWithGap().apply(5)).isNull();
   }
@@ -88,7 +86,7 @@ final class SourceMutantTest {
     SourceMutant mutant =
         SourceMutant.named("no link check").replace(MemoryLogStore.class, CHECK, "if (false &&");
 
-    assertThat(mutant.tell(Story.class, "writeWithGap")).contains("what became of it");
+    assertThat(mutant.tell(Story.class, "writeWithGap")).contains("outcome of the write");
     assertThat(SourceMutant.named("nothing").tell(Story.class, "writeWithGap")).isNull();
   }
 
@@ -108,11 +106,11 @@ final class SourceMutantTest {
   @Test
   void nestedClassesAreReplacedToo() {
     SourceMutant mutant =
-        SourceMutant.named("disk forgets")
+        SourceMutant.named("report a wrong last slot")
             .replace(MemoryLogStore.class, "frames.lastKey();\n    }", "5;\n    }");
     assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isNull();
     SourceMutant wrong =
-        SourceMutant.named("disk begins at one")
+        SourceMutant.named("report slot 1 for an empty disk")
             .replace(
                 MemoryLogStore.class,
                 "return frames.isEmpty() ? base.slot() :",
@@ -151,6 +149,6 @@ final class SourceMutantTest {
   @Test
   void failuresOfTheEntryPointReachTheTest() {
     assertThatThrownBy(() -> SourceMutant.named("nothing").hunt(Failing.class, 1, 1))
-        .hasMessageContaining("on purpose");
+        .hasMessageContaining("injected failure");
   }
 }

@@ -18,10 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The marks in the sources. The Javadoc of a package starts with "API:", "SPI:" or "Internal:". A
- * top-level type can override this with the mark "SPI:", or with {@code @hidden} for internal.
+ * The API boundary as declared in Javadoc. A package comment starts with "API:", "SPI:" or
+ * "Internal:". A top-level type can override this with "SPI:", or with {@code @hidden} if it is
+ * internal.
  *
- * @param spi the names of packages and of single types
+ * @param spi the names of SPI packages and individual SPI types
  */
 record ApiBoundary(Set<String> apiPackages, Set<String> spi, Set<String> hiddenTypes) {
   static final Pattern MARK = Pattern.compile("/\\*\\*[\\s*]*(API|SPI|Internal): ");
