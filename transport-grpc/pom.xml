@@ -12,7 +12,7 @@
 
   <artifactId>quorate-transport-grpc</artifactId>
   <name>quorate-transport-grpc</name>
-  <description>Peers and remote clients over gRPC.</description>
+  <description>gRPC transport for replicas and remote clients.</description>
 
   <properties>
     <module.name>io.quorate.grpc</module.name>
@@ -35,7 +35,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
-    <!-- Shaded: our users bring their own Netty. -->
+    <!-- Shaded, to avoid conflicts with the application's Netty version. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -87,7 +87,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>quorate-transport-grpc knows no backend or storage engine.</message>
+                  <message>quorate-transport-grpc must not depend on a backend or storage engine.</message>
                   <excludes>
                     <exclude>org.rocksdb:*:*:*:compile</exclude>
                     <exclude>org.rocksdb:*:*:*:runtime</exclude>

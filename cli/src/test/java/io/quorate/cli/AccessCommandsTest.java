@@ -63,8 +63,8 @@ class AccessCommandsTest {
     assertThat(transfer.code()).isEqualTo(1);
     assertThat(transfer.err())
         .isEqualTo(
-            "quorate: shop may not operate group orders: name it in quorate.access.operate (it was"
-                + " surely not applied)\n");
+            "quorate: shop may not operate group orders. Add this name to quorate.access.operate"
+                + " (it was surely not applied)\n");
     CommandRun backup =
         run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString());
     assertThat(backup.code()).isEqualTo(1);
@@ -82,7 +82,7 @@ class AccessCommandsTest {
     CommandRun put = run("", "kv", "put", "greeting", "hello");
     assertThat(put.code()).isEqualTo(1);
     assertThat(put.err())
-        .startsWith("quorate: a client without a token may not write to group orders: give it one")
+        .startsWith("quorate: a client without a token may not write to group orders. Pass a token")
         .endsWith("(it was surely not applied)\n");
     CommandRun status = run("", "status");
     assertThat(status.code()).isEqualTo(1);

@@ -54,7 +54,7 @@ public record ConnectionProblem(Kind kind, String text) {
     Throwable cause = status.getCause();
     if (cause instanceof Token.Unusable unsent) {
       return new ConnectionProblem(
-          Kind.TLS, "there is no connection to " + endpoint + ": " + unsent.getMessage());
+          Kind.TLS, "cannot connect to " + endpoint + ": " + unsent.getMessage());
     }
     String details = details(status);
     boolean answered =
@@ -63,8 +63,7 @@ public record ConnectionProblem(Kind kind, String text) {
       // The remote side rarely reports why it rejected a certificate.
       String expired = TlsIdentity.expired(tls, cause, endpoint);
       if (expired != null) {
-        return new ConnectionProblem(
-            Kind.TLS, "there is no connection to " + endpoint + ": " + expired);
+        return new ConnectionProblem(Kind.TLS, "cannot connect to " + endpoint + ": " + expired);
       }
     }
     if (has(cause, SSLException.class) || details.contains("ssl") || details.contains("tls")) {
@@ -74,15 +73,15 @@ public record ConnectionProblem(Kind kind, String text) {
               + endpoint
               + " failed: "
               + reason(status)
-              + ". Both sides must use TLS, or neither; the certificate must name this host and be"
-              + " signed by a trusted authority");
+              + ". Enable TLS on both sides or neither. The certificate must match the host name"
+              + " and be signed by a trusted CA");
     }
     if (has(cause, UnknownHostException.class) || details.contains("unable to resolve host")) {
       return new ConnectionProblem(
-          Kind.UNREACHABLE, "the host of " + endpoint + " is unknown to the name service");
+          Kind.UNREACHABLE, "cannot resolve " + endpoint + ": unknown host");
     }
     if (has(cause, ConnectException.class)) {
-      return new ConnectionProblem(Kind.UNREACHABLE, "nobody listens on " + endpoint);
+      return new ConnectionProblem(Kind.UNREACHABLE, "no server is listening on " + endpoint);
     }
     boolean strange =
         status.getCode() == Status.Code.UNIMPLEMENTED
@@ -93,9 +92,9 @@ public record ConnectionProblem(Kind kind, String text) {
     if (strange) {
       return new ConnectionProblem(
           Kind.NOT_QUORATE,
-          "what listens on "
+          "the server at "
               + endpoint
-              + " is no Quorate replica ("
+              + " is not a Quorate replica ("
               + reason(status)
               + "); check host and port");
     }

@@ -53,7 +53,7 @@ public final class DrainLoop {
   }
 
   private void fail(Throwable thrown) {
-    log.error("a stream broke while it was written to", thrown);
+    log.error("failed to write to a stream", thrown);
     try {
       abort.accept(Status.INTERNAL.withDescription("cannot send: " + thrown));
     } catch (RuntimeException e) {

@@ -52,7 +52,7 @@ record Expiry(String whose, Instant end) {
                   ? "the certificate of " + from
                   : "the certificate of "
                       + certificate.getSubjectX500Principal()
-                      + ", an authority of "
+                      + ", a CA of "
                       + from
                       + ",";
           return Optional.of(Expiry.of(whose, certificate));
@@ -87,7 +87,7 @@ record Expiry(String whose, Instant end) {
   String sentence(Instant now) {
     Instant date = end.truncatedTo(ChronoUnit.SECONDS);
     return isOver(now)
-        ? whose + " expired at " + date + ": renew it; no restart is needed"
+        ? whose + " expired at " + date + ". Renew it; no restart is needed"
         : whose + " expires in " + span(Duration.between(now, end)) + ", at " + date;
   }
 

@@ -32,11 +32,11 @@ abstract class Pem extends SslContext {
     try {
       found = toX509Certificates(new ByteArrayInputStream(pem));
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("holds no certificate that can be read", e);
+      throw new IllegalArgumentException("contains no valid certificate", e);
     }
     long begun = BEGIN.matcher(new String(pem, StandardCharsets.ISO_8859_1)).results().count();
     if (found.length == 0 || found.length < begun) {
-      throw new IllegalArgumentException("is cut off");
+      throw new IllegalArgumentException("is truncated");
     }
     return found;
   }
@@ -50,7 +50,7 @@ abstract class Pem extends SslContext {
     try {
       return toPrivateKey(new ByteArrayInputStream(pem), null);
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalArgumentException("holds no private key that can be read", e);
+      throw new IllegalArgumentException("contains no valid private key", e);
     }
   }
 

@@ -43,7 +43,7 @@ public final class ServerTls extends SslContext {
     try {
       present = context(built);
     } catch (SSLException e) {
-      throw new IllegalArgumentException("the TLS files are of no use: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid TLS files: " + e.getMessage(), e);
     }
   }
 
@@ -65,7 +65,7 @@ public final class ServerTls extends SslContext {
       try {
         present = context(newest);
       } catch (SSLException | IllegalArgumentException e) {
-        log.warn("the renewed TLS files are of no use to a server: {}", e.getMessage());
+        log.warn("the server cannot use the renewed TLS files: {}", e.getMessage());
       }
     }
   }

@@ -66,7 +66,7 @@ final class TlsIdentity {
         }
         return builder.build();
       } catch (IOException e) {
-        throw new IllegalStateException("bytes in memory can be read", e);
+        throw new IllegalStateException("reading from memory failed", e);
       }
     }
 
@@ -123,7 +123,7 @@ final class TlsIdentity {
       String text = String.valueOf(e.getMessage());
       if (!text.equals(complaint)) {
         complaint = text;
-        log.warn("the TLS files are of no use now, those read earlier stay in use: {}", text);
+        log.warn("cannot reload the TLS files; keeping the previous ones: {}", text);
       }
     } finally {
       reading.unlock();
@@ -190,7 +190,7 @@ final class TlsIdentity {
     byte[] trusted = bytes("tls.authority", files.trusted());
     X509Certificate[] authorities =
         parsed("tls.authority", files.trusted(), () -> Pem.certificates(trusted));
-    Expiry expiry = Expiry.of("the authority " + files.trusted(), authorities);
+    Expiry expiry = Expiry.of("the CA certificate " + files.trusted(), authorities);
     return new Material(new byte[0], new byte[0], trusted, expiry);
   }
 
@@ -207,9 +207,9 @@ final class TlsIdentity {
       throw new IllegalArgumentException(
           "tls.key: "
               + files.key().toAbsolutePath()
-              + " does not belong to the certificate in "
+              + " does not match the certificate in "
               + files.certificate()
-              + "; name two files that were made together");
+              + ". Use the key for which the certificate was issued");
     }
     return new Material(
         certificate, key, trusted, Expiry.of("the certificate " + files.certificate(), chain));
@@ -220,7 +220,7 @@ final class TlsIdentity {
       return Files.readAllBytes(file);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          setting + ": cannot read " + file.toAbsolutePath() + "; name a readable PEM file", e);
+          setting + ": cannot read " + file.toAbsolutePath() + ". Specify a readable PEM file", e);
     }
   }
 
@@ -234,7 +234,7 @@ final class TlsIdentity {
               + file.toAbsolutePath()
               + " "
               + e.getMessage()
-              + "; name a whole PEM file, a key without a password",
+              + ". Use a complete PEM file; keys must not be encrypted",
           e);
     }
   }

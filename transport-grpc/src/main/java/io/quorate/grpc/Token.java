@@ -63,8 +63,8 @@ public record Token(Path file, boolean plainText) {
   public static String exposed(Endpoint to) {
     return "would send tokens to "
         + to
-        + " in plain text: set quorate.tls, or quorate.grpc.plain-tokens = true on a network that"
-        + " you trust";
+        + " in plain text. Configure quorate.tls, or set quorate.grpc.plain-tokens = true on a"
+        + " trusted network";
   }
 
   private String read() {
@@ -79,9 +79,9 @@ public record Token(Path file, boolean plainText) {
       throw new Unusable(
           "quorate.grpc.token-file: "
               + file.toAbsolutePath()
-              + " must hold one token and nothing else: up to "
+              + " must contain a single token of at most "
               + LENGTH_MAX
-              + " ASCII letters, digits and signs",
+              + " printable ASCII characters without spaces",
           null);
     }
     return token;
@@ -108,7 +108,7 @@ public record Token(Path file, boolean plainText) {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
       return HexFormat.of().formatHex(sha256.digest(text.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -13,18 +13,18 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** Certificates made for a test, each its own authority, for 127.0.0.1 and localhost. */
+/** Generates test certificates, by default for 127.0.0.1 and localhost. */
 public final class Certificates {
   private static final String HOST = "SAN=ip:127.0.0.1,dns:localhost";
 
   private final Path folder;
 
-  /** Makes them in a folder. */
+  /** Creates a generator that writes to the given directory. */
   public Certificates(Path folder) {
     this.folder = folder;
   }
 
-  /** A new certificate and key; trusts the given ones. */
+  /** Creates a self-signed certificate, its key, and a trust file with the named certificates. */
   public TlsFiles make(String name, boolean clientCertificates, String... trusted)
       throws IOException, GeneralSecurityException, InterruptedException {
     Path store = folder.resolve(name + ".jks");
@@ -47,13 +47,13 @@ public final class Certificates {
         clientCertificates);
   }
 
-  /** Writes a certificate and its key into the files of another, as tools do that renew them. */
+  /** Overwrites a certificate and its key in place, as renewal tools do. */
   public static void renew(TlsFiles old, TlsFiles by) throws IOException {
     Files.copy(by.certificate(), old.certificate(), StandardCopyOption.REPLACE_EXISTING);
     Files.copy(by.key(), old.key(), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** The same certificate and key in files of their own. */
+  /** Copies the TLS files to another directory. */
   public static TlsFiles copy(TlsFiles files, Path folder) throws IOException {
     TlsFiles copy =
         new TlsFiles(
@@ -67,10 +67,10 @@ public final class Certificates {
   }
 
   /**
-   * A new certificate and key that an authority has signed; trusts that authority.
+   * Issues a certificate signed by the given CA, and returns TLS files that trust that CA.
    *
-   * @param from when it begins, as keytool has it: "-3d"
-   * @param days for how long it is good
+   * @param from the start of the validity period in keytool format, such as "-3d"
+   * @param days the length of the validity period
    */
   public TlsFiles issue(
       String name, String authority, boolean clientCertificates, String from, int days)
@@ -100,7 +100,7 @@ public final class Certificates {
         clientCertificates);
   }
 
-  /** As a person has it, or a program: with a name, and for no host. */
+  /** Issues a client certificate, which has a name but no host. */
   public TlsFiles issueTo(String name, String authority)
       throws IOException, GeneralSecurityException, InterruptedException {
     Path store = folder.resolve(authority + ".jks");

@@ -44,6 +44,6 @@ final class ChannelsTest {
     Status status = failure("no-such-host.invalid", () -> {});
     assertThat(
             ConnectionProblem.of(new Endpoint("no-such-host.invalid", 7101), status, null).text())
-        .contains("no-such-host.invalid:7101 is unknown to the name service");
+        .contains("cannot resolve no-such-host.invalid:7101: unknown host");
   }
 }

@@ -26,11 +26,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's door whose state machine answers each command with its own bytes. Keeps what it was
- * asked; can be told to refuse, or to keep its answers back.
+ * A fake request handler that records and echoes requests. Tests can make it reject commands or
+ * delay responses.
  */
 public final class EchoDoor implements ReplicaDoor {
-  /** One command as it arrived. */
+  /** A received command. */
   public record Command(
       CommandKind kind, long session, long sequence, long acknowledgedBelow, byte[] payload) {}
 
@@ -45,19 +45,19 @@ public final class EchoDoor implements ReplicaDoor {
   private boolean holding;
   private long index;
 
-  /** Refuses what the function returns a refusal for. */
+  /** Rejects each command for which the function returns a refusal. */
   public synchronized EchoDoor refuse(Function<Command, @Nullable Refusal> why) {
     refusals = why;
     return this;
   }
 
-  /** Keeps answers back from now on. */
+  /** Delays all responses until {@link #release} is called. */
   public synchronized EchoDoor hold() {
     holding = true;
     return this;
   }
 
-  /** Gives the answers that were kept back. */
+  /** Sends the delayed responses. */
   public void release() {
     List<Answer> answers;
     synchronized (this) {
@@ -69,22 +69,22 @@ public final class EchoDoor implements ReplicaDoor {
     answers.forEach(a -> a.sink.flush());
   }
 
-  /** What arrived so far. */
+  /** Returns the commands received so far. */
   public synchronized List<Command> commands() {
     return List.copyOf(commands);
   }
 
-  /** How much arrived so far. */
+  /** Returns the number of commands received so far. */
   public synchronized int count() {
     return commands.size();
   }
 
-  /** The reads that arrived so far. */
+  /** Returns the consistency level of each read received so far. */
   public synchronized List<ReadConsistency> reads() {
     return List.copyOf(reads);
   }
 
-  /** The administrative requests that arrived so far. */
+  /** Returns the admin requests received so far. */
   public synchronized List<AdminCommand> admins() {
     return List.copyOf(admins);
   }
@@ -141,7 +141,7 @@ public final class EchoDoor implements ReplicaDoor {
   public synchronized void admin(AdminCommand command, ReplySink sink, long tag) {
     admins.add(command);
     if (command instanceof AdminCommand.TakeSnapshot) {
-      sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, "no snapshots here"));
+      sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are not supported"));
     } else {
       sink.done(tag, 0, 0, new byte[0]);
     }

@@ -36,7 +36,7 @@ final class ExpiryTest {
     assertThat(EXPIRY.sentence(before(Duration.ofSeconds(3)))).contains("expires in 1 minute,");
     assertThat(EXPIRY.sentence(END))
         .isEqualTo(
-            "the certificate tls/node.pem expired at 2026-12-29T08:00:00Z: renew it; no restart is"
+            "the certificate tls/node.pem expired at 2026-12-29T08:00:00Z. Renew it; no restart is"
                 + " needed");
   }
 }

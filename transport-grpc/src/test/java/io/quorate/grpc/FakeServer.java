@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** A gRPC server with one stream whose behaviour a test decides. */
+/** A gRPC server with a single streaming method that the test implements. */
 public final class FakeServer implements AutoCloseable {
   private final Server server;
   private final List<ServerCall<?, ?>> calls = new CopyOnWriteArrayList<>();
 
   /**
-   * Starts it.
+   * Starts the server.
    *
-   * @param onFrame told each frame; nothing more is read unless it asks the call for it
+   * @param onFrame called for each frame; it must request the next frame from the call
    */
   public <F> FakeServer(MethodDescriptor<F, F> method, BiConsumer<ServerCall<F, F>, F> onFrame) {
     ServerServiceDefinition.Builder service =
@@ -62,12 +62,12 @@ public final class FakeServer implements AutoCloseable {
     }
   }
 
-  /** Where it listens. */
+  /** Returns the server's listen address. */
   public Endpoint endpoint() {
     return new Endpoint("127.0.0.1", server.getPort());
   }
 
-  /** Ends all streams as a crash would. */
+  /** Closes all streams with an error to simulate a crash. */
   public void breakStreams() {
     for (ServerCall<?, ?> call : calls) {
       call.close(Status.UNAVAILABLE.withDescription("broken by the test"), new Metadata());

@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Names that tests give to addresses of this machine, beside those that the system knows. */
+/** A host name resolver that adds test-defined names to those of the system resolver. */
 public final class HostNames extends InetAddressResolverProvider {
   private static final Map<String, InetAddress> NAMES = new ConcurrentHashMap<>();
 
-  /** Gives a name to a literal address, in place of what it had before. */
+  /** Maps a host name to an IP address, replacing any previous mapping. */
   public static void put(String name, String address) throws UnknownHostException {
     NAMES.put(name, InetAddress.getByName(address));
   }
 
   @Override
   public InetAddressResolver get(Configuration configuration) {
-    Security.setProperty("networkaddress.cache.ttl", "0"); // names change faster in tests
+    Security.setProperty("networkaddress.cache.ttl", "0"); // tests remap host names
     InetAddressResolver system = configuration.builtinResolver();
     return new InetAddressResolver() {
       @Override
@@ -42,6 +42,6 @@ public final class HostNames extends InetAddressResolverProvider {
 
   @Override
   public String name() {
-    return "names of tests";
+    return "test resolver";
   }
 }

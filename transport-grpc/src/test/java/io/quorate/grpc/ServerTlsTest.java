@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server shows while its files are renewed in place. */
+/** Tests which certificate a server presents while its TLS files are replaced. */
 final class ServerTlsTest {
   private static TlsFiles earlier;
   private static TlsFiles renewed;
@@ -67,7 +67,7 @@ final class ServerTlsTest {
     server.shutdownNow();
   }
 
-  /** What a new connection is shown, by somebody who is not Quorate. */
+  /** Connects with a plain JDK TLS client and returns the server's certificate. */
   private X509Certificate shown() throws IOException, GeneralSecurityException {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
@@ -110,7 +110,7 @@ final class ServerTlsTest {
 
     Files.write(files.certificate(), Arrays.copyOf(whole, whole.length / 2));
     tls.renew();
-    assertThat(shown()).as("half a certificate").isEqualTo(first);
+    assertThat(shown()).as("truncated certificate").isEqualTo(first);
 
     Files.write(files.certificate(), whole);
     tls.renew();
@@ -127,7 +127,7 @@ final class ServerTlsTest {
 
   @Test
   void aLinkThatPointsElsewhereIsFollowed() throws Exception {
-    // As Kubernetes renews secrets: the files are links through a folder that is one, too.
+    // Kubernetes rotates a secret by swapping the directory symlink that its files point through.
     Path secret = Files.createDirectories(folder.resolve("secret"));
     Path link = secret.resolve("..data");
     TlsFiles mounted =
@@ -157,7 +157,7 @@ final class ServerTlsTest {
     TlsFiles mixed = new TlsFiles(files.certificate(), renewed.key(), files.trusted(), false);
     assertThatThrownBy(() -> new ServerTls(mixed))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("renewed.key does not belong to the certificate in")
+        .hasMessageContaining("renewed.key does not match the certificate in")
         .hasMessageContaining("node.crt");
   }
 }

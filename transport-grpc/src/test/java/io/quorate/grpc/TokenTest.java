@@ -23,7 +23,7 @@ final class TokenTest {
     Endpoint here = new Endpoint("127.0.0.1", 7101);
     assertThat(Token.in(token("s3cret\n").headers(here, false))).isEqualTo("s3cret");
     assertThat(Token.hashes("s3cret"))
-        .as("those that sha256sum prints for a file without and with a line end")
+        .as("sha256sum output without and with a trailing newline")
         .containsExactly(
             "1ec1c26b50d5d3c58d9583181af8076655fe00756bf7285940ba3670f99fcba0",
             "82ba9d712d21dc7585dd6a1f29790679985547f009baee10ea2e3edd41ce957d");
@@ -41,8 +41,8 @@ final class TokenTest {
           .hasMessage(
               "quorate.grpc.token-file would send tokens to "
                   + away
-                  + " in plain text: set quorate.tls, or quorate.grpc.plain-tokens = true on a"
-                  + " network that you trust");
+                  + " in plain text. Configure quorate.tls, or set quorate.grpc.plain-tokens = true"
+                  + " on a trusted network");
       assertThat(token.headers(away, true).keys()).hasSize(1);
       assertThat(new Token(token.file(), true).headers(away, false).keys()).hasSize(1);
     }
@@ -54,7 +54,7 @@ final class TokenTest {
       Token token = token(text);
       assertThatThrownBy(token::verify)
           .hasMessageStartingWith("quorate.grpc.token-file: " + token.file())
-          .hasMessageContaining("must hold one token and nothing else");
+          .hasMessageContaining("must contain a single token");
     }
     assertThatThrownBy(() -> new Token(folder.resolve("none"), false).verify())
         .hasMessageContaining("quorate.grpc.token-file: cannot read " + folder.resolve("none"));

@@ -63,13 +63,13 @@ public final class Access {
       if (!newest.equals(rules)) {
         rules = newest;
         version.getAndIncrement();
-        log.info("quorate.access has changed, and holds from now on");
+        log.info("reloaded quorate.access; the new rules are in effect");
       }
     } catch (RuntimeException e) {
       String text = String.valueOf(e.getMessage());
       if (!text.equals(complaint)) {
         complaint = text;
-        log.warn("quorate.access is of no use now, what was read earlier holds: {}", text);
+        log.warn("cannot reload quorate.access; keeping the previous rules: {}", text);
       }
     }
   }

@@ -103,20 +103,23 @@ public final class Caller {
    */
   public Refusal refusal(Right wanted) {
     List<String> names = names(access.rules());
-    String may = " may not " + wanted.verb() + " group " + group + ": ";
+    String may = " may not " + wanted.verb() + " group " + group + ". ";
     String setting = "quorate.access." + wanted.key();
     String text;
     if (!names.isEmpty()) {
-      text = names.get(0) + may + "name it in " + setting;
+      text = names.get(0) + may + "Add this name to " + setting;
     } else if (token != null) {
-      text = "a client with an unknown token" + may + "quorate.access.tokens must have its SHA-256";
+      text =
+          "a client with an unknown token"
+              + may
+              + "Add the token's SHA-256 hash to quorate.access.tokens";
     } else {
       text =
           "a client without a token"
               + may
-              + "give it one that "
+              + "Pass a token listed in "
               + setting
-              + " names, by --token-file or quorate.grpc.token-file";
+              + " with --token-file or quorate.grpc.token-file";
     }
     // Clients of earlier releases know this code: they report the text and do not retry.
     return Refusal.of(RefusalCode.UNSUPPORTED, text);

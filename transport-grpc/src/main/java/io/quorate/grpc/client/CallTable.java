@@ -163,7 +163,7 @@ final class CallTable {
    * still need their responses.
    */
   private static void notTaken(Throwable thrown) {
-    log.error("an answer was not taken by its caller", thrown);
+    log.error("a response callback threw an exception", thrown);
   }
 
   /**

@@ -72,11 +72,11 @@ public record ClientConfig(
     /** Validates the limits. */
     public Limits {
       if (callsMax < 1 || queueBytesMax < 1 || frameBytes < 1 || messageBytesMax < 1) {
-        throw new IllegalArgumentException("the limits of a client must be positive");
+        throw new IllegalArgumentException("client limits must be positive");
       }
       if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
         throw new IllegalArgumentException(
-            "need 0 < backoffMin <= backoffMax, was " + backoffMin + ", " + backoffMax);
+            "expected 0 < backoffMin <= backoffMax, but got " + backoffMin + ", " + backoffMax);
       }
     }
   }

@@ -169,7 +169,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           tag,
           Refusal.of(
               RefusalCode.TOO_LARGE,
-              "a call of " + payloadBytes + " bytes is over the " + most + " that can be sent"));
+              "a request of " + payloadBytes + " bytes exceeds the limit of " + most + " bytes"));
       return;
     }
     int number = table.add(sink, tag, changesState);
@@ -179,7 +179,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           tag,
           Refusal.of(
               RefusalCode.OVERLOADED,
-              config.limits().callsMax() + " calls to " + endpoint + " are unanswered"));
+              config.limits().callsMax()
+                  + " calls to "
+                  + endpoint
+                  + " are already pending, which is the limit"));
       return;
     }
     RecordPump.Offer offer;
@@ -195,7 +198,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           sink,
           tag,
           offer == RecordPump.Offer.FULL
-              ? Refusal.of(RefusalCode.OVERLOADED, "too much waits to be sent to " + endpoint)
+              ? Refusal.of(RefusalCode.OVERLOADED, "the send queue is full for " + endpoint)
               : over);
     }
   }
@@ -237,7 +240,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     Refusal unsent = Refusal.of(ofUnsent, why + " before the call was sent");
     over = unsent;
     pump.ended(number -> table.refuse(number, unsent));
-    String text = why + " before the answer came";
+    String text = why + " before the response arrived";
     table.refuseAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
   }
@@ -253,12 +256,12 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       case CallFrame.Hello hello -> onHello(hello);
       case CallFrame.Traffic traffic -> {
         if (!welcome.isDone()) {
-          fail("answers before the handshake");
+          fail("responses before the handshake");
           return;
         }
         int strays = table.answer(traffic.records());
         if (strays > 0 && !closing) {
-          log.debug("{} answers of {} belong to no call", strays, endpoint);
+          log.debug("{} responses from {} match no pending call", strays, endpoint);
         }
         wire.request();
       }
@@ -286,7 +289,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       group = GroupId.of(hello.getGroup());
       members = Reports.decode(hello.getMembersList());
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      fail("a handshake that cannot be read: " + e.getMessage());
+      fail("a malformed handshake: " + e.getMessage());
       return;
     }
     mismatch = check(hello);
@@ -309,7 +312,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (hello.getProtocolVersion() != QuorateMethods.PROTOCOL_VERSION) {
       return new ConnectionProblem(
           Kind.OTHER_VERSION,
-          "node %s on %s speaks version %s of the protocol, this client speaks %s: use the same release"
+          "node %s at %s uses protocol version %s, but this client uses %s. Run the same release on both"
               .formatted(
                   hello.getNode(),
                   endpoint,
@@ -320,7 +323,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (wanted != null && !hello.getGroup().equals(wanted.value())) {
       return new ConnectionProblem(
           Kind.OTHER_GROUP,
-          "node %s on %s belongs to group \"%s\", this client wants group \"%s\": correct the address or the group"
+          "node %s at %s belongs to group \"%s\", but this client expects group \"%s\"; correct the address or the group"
               .formatted(hello.getNode(), endpoint, hello.getGroup(), wanted));
     }
     return null;

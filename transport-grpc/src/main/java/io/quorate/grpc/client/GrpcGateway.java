@@ -251,7 +251,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       case AdminCommand.ChangeMembers wanted ->
           offer(Records.What.ADMIN, 3, 0, wanted.request().encode(), sink, tag, true);
       case AdminCommand.Leave leave ->
-          throw new IllegalArgumentException("a replica leaves by itself");
+          throw new IllegalArgumentException("Leave can only be sent to a local replica");
       case AdminCommand.TakeSnapshot snapshot ->
           offer(Records.What.ADMIN, 2, 0, NOTHING, sink, tag, true);
     }
@@ -283,7 +283,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private String lost() {
-    return "there is no connection to " + endpoint + " at the moment";
+    return "the connection to " + endpoint + " is currently down";
   }
 
   @Override

@@ -147,7 +147,7 @@ public final class GrpcStatusClient {
               answer.completeExceptionally(
                   new ConnectionFailed(
                       Kind.OTHER_VERSION,
-                      "the answer of " + endpoint + " cannot be read: " + e.getMessage()));
+                      "the response from " + endpoint + " is malformed: " + e.getMessage()));
             }
           }
 
@@ -161,7 +161,8 @@ public final class GrpcStatusClient {
           public void onCompleted() {
             channel.shutdownNow();
             answer.completeExceptionally( // no effect if a response arrived
-                new ConnectionFailed(Kind.UNREACHABLE, endpoint + " answered nothing"));
+                new ConnectionFailed(
+                    Kind.UNREACHABLE, endpoint + " closed the call without a response"));
           }
         });
   }

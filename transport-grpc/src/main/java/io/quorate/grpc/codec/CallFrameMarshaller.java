@@ -26,7 +26,8 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
         yield new FrameStream(new byte[][] {records.bytes()}, records.length());
       }
       case CallFrame.Malformed malformed ->
-          throw new IllegalArgumentException("not to be sent: " + malformed.reason());
+          throw new IllegalArgumentException(
+              "cannot send a malformed frame: " + malformed.reason());
     };
   }
 
@@ -40,13 +41,13 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
       throw new UncheckedIOException("reading from memory failed", e);
     }
     if (bytes.length < PeerFrameMarshaller.PREFIX_BYTES) {
-      return new CallFrame.Malformed("a frame of " + bytes.length + " bytes");
+      return new CallFrame.Malformed("a truncated frame of " + bytes.length + " bytes");
     }
     CRC32C crc = new CRC32C();
     crc.update(
         bytes, PeerFrameMarshaller.PREFIX_BYTES, bytes.length - PeerFrameMarshaller.PREFIX_BYTES);
     if (Bytes.getInt(bytes, PeerFrameMarshaller.CRC_AT) != (int) crc.getValue()) {
-      return new CallFrame.Malformed("the checksum of a frame does not match");
+      return new CallFrame.Malformed("a frame with an invalid checksum");
     }
     return switch (bytes[0]) {
       case PeerFrameMarshaller.HELLO ->
@@ -56,9 +57,9 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
         Records records = Records.received(bytes);
         yield records.wellFormed()
             ? new CallFrame.Traffic(records)
-            : new CallFrame.Malformed("a frame whose records do not fit");
+            : new CallFrame.Malformed("a frame with invalid record lengths");
       }
-      default -> new CallFrame.Malformed("a frame of the unknown kind " + bytes[0]);
+      default -> new CallFrame.Malformed("a frame of unknown type " + bytes[0]);
     };
   }
 }

@@ -48,7 +48,8 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       case PeerFrame.Hello hello -> hello(hello.hello().toByteArray());
       case PeerFrame.Messages messages -> messages(messages.messages());
       case PeerFrame.Malformed malformed ->
-          throw new IllegalArgumentException("not to be sent: " + malformed.reason());
+          throw new IllegalArgumentException(
+              "cannot send a malformed frame: " + malformed.reason());
     };
   }
 
@@ -105,13 +106,13 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     try {
       int total = in.available();
       if (total < PREFIX_BYTES) {
-        return new PeerFrame.Malformed("a frame of " + total + " bytes");
+        return new PeerFrame.Malformed("a truncated frame of " + total + " bytes");
       }
       byte[] prefix = in.readNBytes(PREFIX_BYTES);
       return switch (prefix[0]) {
         case HELLO -> parseHello(prefix, in.readAllBytes());
         case TRAFFIC -> parseMessages(prefix, in);
-        default -> new PeerFrame.Malformed("a frame of the unknown kind " + prefix[0]);
+        default -> new PeerFrame.Malformed("a frame of unknown type " + prefix[0]);
       };
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory failed", e);
@@ -122,12 +123,12 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     CRC32C crc = new CRC32C();
     crc.update(body);
     if (Bytes.getInt(prefix, CRC_AT) != (int) crc.getValue()) {
-      return new PeerFrame.Malformed("the checksum of a handshake does not match");
+      return new PeerFrame.Malformed("a handshake with an invalid checksum");
     }
     try {
       return new PeerFrame.Hello(PeerHello.parseFrom(body));
     } catch (InvalidProtocolBufferException e) {
-      return new PeerFrame.Malformed("a handshake that cannot be read: " + e.getMessage());
+      return new PeerFrame.Malformed("a malformed handshake: " + e.getMessage());
     }
   }
 
@@ -141,19 +142,19 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
   private static PeerFrame parseMessages(byte[] prefix, InputStream in) throws IOException {
     byte[] sizes = in.readNBytes(8);
     if (sizes.length < 8) {
-      return new PeerFrame.Malformed("a frame that ends in its header");
+      return new PeerFrame.Malformed("a frame with a truncated header");
     }
     int tableBytes = Bytes.getInt(sizes, 0);
     int headsBytes = Bytes.getInt(sizes, 4);
     if (tableBytes < 0 || headsBytes < 0 || (long) tableBytes + headsBytes > in.available()) {
-      return new PeerFrame.Malformed("a frame whose lengths do not fit");
+      return new PeerFrame.Malformed("a frame with invalid section lengths");
     }
     byte[] front = in.readNBytes(tableBytes + headsBytes);
     CRC32C crc = new CRC32C();
     crc.update(sizes);
     crc.update(front);
     if (Bytes.getInt(prefix, CRC_AT) != (int) crc.getValue()) {
-      return new PeerFrame.Malformed("the checksum of a frame does not match");
+      return new PeerFrame.Malformed("a frame with an invalid checksum");
     }
     List<WireMessage> messages = new ArrayList<>();
     int head = tableBytes;
@@ -163,14 +164,14 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       if (count < 0
           || headBytes > front.length - head
           || count > (tableBytes - at - 8) / Integer.BYTES) {
-        return new PeerFrame.Malformed("a frame whose table does not fit");
+        return new PeerFrame.Malformed("a frame with an invalid message table");
       }
       at += 8;
       List<byte[]> attachments = new ArrayList<>(count);
       for (int i = 0; i < count; i++, at += 4) {
         int length = Bytes.getInt(front, at);
         if (length < 0 || length > in.available()) {
-          return new PeerFrame.Malformed("a frame whose attachments do not fit");
+          return new PeerFrame.Malformed("a frame with invalid attachment lengths");
         }
         attachments.add(readExactly(in, length));
       }
@@ -178,7 +179,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       head += headBytes;
     }
     if (head != front.length || in.available() != 0) {
-      return new PeerFrame.Malformed("a frame with bytes that nothing names");
+      return new PeerFrame.Malformed("a frame with trailing bytes");
     }
     return new PeerFrame.Messages(messages);
   }

@@ -67,7 +67,7 @@ public final class RefusalTable {
           return row;
         }
       }
-      throw new IllegalArgumentException("no row for " + code);
+      throw new IllegalArgumentException("no wire mapping for refusal code " + code);
     }
   }
 

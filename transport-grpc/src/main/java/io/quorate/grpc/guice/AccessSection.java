@@ -50,11 +50,11 @@ final class AccessSection {
         if (!certificates && !name.equals(ANYBODY) && !tokens.containsValue(name)) {
           section.problem(
               right.key(),
-              "names "
+              "lists "
                   + name
-                  + ", who has no token in "
+                  + ", which has no token in "
                   + section.name("tokens")
-                  + ", and without quorate.tls there are no certificates");
+                  + ". Add a token, or configure quorate.tls to use certificates");
         }
       }
     }
@@ -62,7 +62,9 @@ final class AccessSection {
     Right anybody = rights.remove(ANYBODY);
     if (anybody == null && rights.isEmpty()) {
       section.problem(
-          "write", "is missing, and so are read and operate: name who may do that, or " + ANYBODY);
+          "write",
+          "is missing. Set at least one of read, write and operate to a list of names or to "
+              + ANYBODY);
     }
     return new AccessRules(tokens, rights, anybody == null ? Right.NONE : anybody, named);
   }
@@ -76,11 +78,14 @@ final class AccessSection {
           if (!SHA_256.matcher(hash).matches()) { // do not echo the value: it may be the token
             section.problem(
                 ConfigSection.keyOf(name),
-                "is no SHA-256: write the 64 digits that sha256sum prints for the token's file");
+                "is not a SHA-256 hash. Use the 64 hex digits that sha256sum prints for the token"
+                    + " file");
           } else if (tokens.putIfAbsent(hash, name) != null) {
             section.problem(
                 ConfigSection.keyOf(name),
-                "is the token of " + tokens.get(hash) + ", too: give each its own");
+                "duplicates the token of "
+                    + tokens.get(hash)
+                    + ". Use a different token for each name");
           }
         });
     return tokens;

@@ -54,7 +54,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
             "message", new DataSize(80L << 20), new DataSize(4L << 20), new DataSize(1L << 30));
     DurationRange reconnect = section.range("reconnect", "20 ms .. 1 s");
     if (!reconnect.min().isPositive()) {
-      section.problem("reconnect", "must begin above 0");
+      section.problem("reconnect", "must have a minimum greater than 0");
       reconnect = new DurationRange(reconnect.max(), reconnect.max());
     }
     boolean clientCertificates = section.flag("client-certificates", true);

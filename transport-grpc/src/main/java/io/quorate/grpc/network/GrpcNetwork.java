@@ -61,7 +61,8 @@ public final class GrpcNetwork implements Network {
     TlsFiles tls = settings.tls();
     if (tls != null && !tls.hasCertificate()) {
       throw new StartException(
-          "quorate.tls.certificate and quorate.tls.key are missing: only clients do without them");
+          "quorate.tls.certificate and quorate.tls.key are missing. A replica needs both; only"
+              + " clients may omit them");
     }
     Supplier<AccessRules> rules = settings.access();
     Access access = rules == null ? Access.open() : new Access(rules);
@@ -100,8 +101,8 @@ public final class GrpcNetwork implements Network {
       server.servePeers(transport);
       if (rules == null && (tls == null || !tls.clientCertificates())) {
         log.info(
-            "whoever reaches {} may read, write and hand over leadership: quorate.access and"
-                + " quorate.tls say who may",
+            "access control is disabled: any client that reaches {} can read, write and administer"
+                + " the group. Configure quorate.access and quorate.tls to restrict access",
             server.endpoint());
       }
       return new End(server, transport);
@@ -193,7 +194,7 @@ public final class GrpcNetwork implements Network {
         // The remaining calls fail when the connections close, commands with an unknown outcome.
         return;
       } catch (ExecutionException e) {
-        throw new IllegalStateException("draining has no way to fail", e);
+        throw new IllegalStateException("unexpected failure while draining client connections", e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

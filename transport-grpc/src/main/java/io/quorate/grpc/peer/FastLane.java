@@ -24,7 +24,7 @@ import io.quorate.grpc.codec.QuorateMethods;
 final class FastLane {
   private FastLane() {}
 
-  /** Opens the fast lane. Must be called on the connection's event loop. */
+  /** Opens the priority stream. Must be called on the connection's event loop. */
   static void open(
       ManagedChannel channel, GroupId group, PeerStream stream, NodeId peer, PeerInbox inbox) {
     ClientCall<PeerFrame, PeerFrame> call =
@@ -47,7 +47,7 @@ final class FastLane {
               inbox.deliver(peer, messages);
               call.request(1);
             } else {
-              call.cancel("received something else than messages", null);
+              call.cancel("unexpected frame type on the priority stream", null);
             }
           }
 
@@ -60,7 +60,7 @@ final class FastLane {
     call.request(1);
   }
 
-  /** Accepts the fast lanes that peers open. */
+  /** Accepts the priority streams that peers open. */
   static final class Acceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     private final PeerAcceptor acceptor;
     private final PeerInbox inbox;
@@ -76,7 +76,9 @@ final class FastLane {
       PeerAcceptor.Accepted beside = acceptor.beside(call);
       NodeId peer = beside == null ? null : beside.peer();
       if (beside == null || peer == null) {
-        call.close(Status.FAILED_PRECONDITION.withDescription("no handshake yet"), new Metadata());
+        call.close(
+            Status.FAILED_PRECONDITION.withDescription("the handshake has not completed"),
+            new Metadata());
         return new ServerCall.Listener<>() {};
       }
       PeerStream stream = beside.stream();
@@ -95,7 +97,10 @@ final class FastLane {
             inbox.deliver(peer, messages);
             call.request(1);
           } else {
-            call.close(Status.INVALID_ARGUMENT.withDescription("not messages"), new Metadata());
+            call.close(
+                Status.INVALID_ARGUMENT.withDescription(
+                    "unexpected frame type on the priority stream"),
+                new Metadata());
           }
         }
 

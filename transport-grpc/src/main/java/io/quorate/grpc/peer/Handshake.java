@@ -146,27 +146,27 @@ final class Handshake {
     if (theirs.getProtocolVersion() != QuorateMethods.PROTOCOL_VERSION) {
       return new ConnectionProblem(
           Kind.OTHER_VERSION,
-          "%s speaks version %s of the peer protocol, %s speaks %s: run the same release on both"
+          "%s uses peer protocol version %s, but %s uses %s. Run the same release on both"
               .formatted(peer, theirs.getProtocolVersion(), self, QuorateMethods.PROTOCOL_VERSION));
     }
     if (!theirs.getGroup().equals(config.group().value())) {
       return new ConnectionProblem(
           Kind.OTHER_GROUP,
-          "%s belongs to group \"%s\", %s to group \"%s\": correct quorate.group or the addresses"
+          "%s belongs to group \"%s\", but %s belongs to group \"%s\". Correct quorate.group or the addresses"
                   .formatted(peer, theirs.getGroup(), self, config.group())
               + " in quorate.members");
     }
     if (expected != null && !expected.value().equals(peer)) {
       return new ConnectionProblem(
           Kind.OTHER_NODE,
-          "node %s answers on %s, where %s expects %s: correct the addresses in quorate.members"
+          "found node %s at %s, where %s expects %s. Correct the addresses in quorate.members"
               .formatted(peer, members.get(expected), self, expected));
     }
     NodeId sender = sender(config, theirs);
     if (sender == null || !(members.containsKey(sender) || tellsMembers(theirs))) {
       return new ConnectionProblem(
           Kind.OTHER_NODE,
-          "node %s is not among the other members that %s knows %s: correct quorate.members"
+          "node %s is not among the peers of %s (members: %s). Correct quorate.members"
               .formatted(peer, self, members.keySet()));
     }
     boolean both = !config.settingsHash().isEmpty() && !theirs.getSettingsHash().isEmpty();
@@ -175,9 +175,9 @@ final class Handshake {
     if (!others.equals(ours)) {
       return new ConnectionProblem(
           Kind.OTHER_CONFIGURATION,
-          "%s runs with configuration %s, %s with %s: give all members the same settings but for"
+          "configuration mismatch: %s has hash %s, but %s has %s. Use the same settings on all members,"
                   .formatted(peer, others, self, ours)
-              + " those of a single node, and restart");
+              + " except for node-specific ones, and restart");
     }
     return null;
   }

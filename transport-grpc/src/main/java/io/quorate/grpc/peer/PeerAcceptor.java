@@ -53,7 +53,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     }
     if (config.tls() != null && !hasCertificate(call)) {
       call.close(
-          Status.UNAUTHENTICATED.withDescription("a replica must show a certificate"),
+          Status.UNAUTHENTICATED.withDescription("a replica must present a certificate"),
           new Metadata());
       return new ServerCall.Listener<>() {};
     }
@@ -210,7 +210,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       link = met;
       if (met.connected() && config.self().compareTo(met.peer()) < 0) {
-        stream.close(Status.UNAVAILABLE.withDescription("connected already")); // keep ours
+        stream.close(Status.UNAVAILABLE.withDescription("already connected")); // keep ours
         return;
       }
       stream.open(loop);
@@ -225,8 +225,8 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       stats.malformed.increment();
       PeerLink known = link;
       log.warn(
-          "closing a connection of {}: received {}",
-          known == null ? "a stranger" : known.peer(),
+          "closing the connection from {}: received {}",
+          known == null ? "an unknown peer" : known.peer(),
           malformed.reason());
       stream.close(Status.INVALID_ARGUMENT.withDescription(malformed.reason()));
     }

@@ -94,7 +94,7 @@ public record PeerConfig(
     public Limits {
       if (frameBytesMax < 1 || messageBytesMax < frameBytesMax || queueBytesMax < 1) {
         throw new IllegalArgumentException(
-            "need 1 <= frameBytesMax <= messageBytesMax and 1 <= queueBytesMax, was "
+            "expected 1 <= frameBytesMax <= messageBytesMax and 1 <= queueBytesMax, but got "
                 + frameBytesMax
                 + ", "
                 + messageBytesMax
@@ -103,7 +103,7 @@ public record PeerConfig(
       }
       if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
         throw new IllegalArgumentException(
-            "need 0 < backoffMin <= backoffMax, was " + backoffMin + ", " + backoffMax);
+            "expected 0 < backoffMin <= backoffMax, but got " + backoffMin + ", " + backoffMax);
       }
     }
   }

@@ -96,9 +96,9 @@ final class PeerCredentials {
     String shown = String.join(", ", names.all());
     String text =
         address == null
-            ? "%s is not a member, and its certificate (%s) is not a member's: add it with quorate admin add, or, if this replica has missed that change, name it in quorate.access.operate"
+            ? "%s is not a member, and its certificate (%s) does not belong to one. Add it with quorate admin add. If this replica has missed that change, add the name to quorate.access.operate"
                 .formatted(peer, shown)
-            : "the peer that claims to be %s has a certificate of %s: it must name %s or %s, unless quorate.access.peers = any"
+            : "the peer claims to be %s, but its certificate is for %s. Use a certificate for %s or %s, or set quorate.access.peers = any"
                 .formatted(peer, shown, peer, address.host());
     return new ConnectionProblem(ConnectionProblem.Kind.TLS, text);
   }

@@ -269,7 +269,7 @@ final class PeerDialer {
       }
       if (!first && link.connected()) {
         // The primary dialer has connected in the meantime, and both sides keep its connection.
-        stream.close(Status.CANCELLED.withDescription("connected already"));
+        stream.close(Status.CANCELLED.withDescription("already connected"));
         return;
       }
       established = true;
@@ -318,10 +318,10 @@ final class PeerDialer {
         // The peer found a problem that this side cannot detect. See PeerAcceptor.
         case FAILED_PRECONDITION ->
             new ConnectionProblem(
-                Kind.OTHER_CONFIGURATION, peer + " refuses this node: " + status.getDescription());
+                Kind.OTHER_CONFIGURATION, peer + " rejected this node: " + status.getDescription());
         case UNAUTHENTICATED ->
             new ConnectionProblem(
-                Kind.TLS, peer + " refuses this node: " + status.getDescription());
+                Kind.TLS, peer + " rejected this node: " + status.getDescription());
         default -> ConnectionProblem.of(endpoint, status, config.tls());
       };
     }

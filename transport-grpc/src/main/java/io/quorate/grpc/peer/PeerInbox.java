@@ -62,7 +62,7 @@ final class PeerInbox {
       Executor loop,
       Consumer<@Nullable String> then) {
     Thread.ofVirtual()
-        .name("quorate-grpc-meet")
+        .name("quorate-grpc-handshake")
         .start(() -> {
           Listener known = listener;
           String refused =
@@ -79,7 +79,7 @@ final class PeerInbox {
     if (known != null) {
       known.lost(from);
       known.flush();
-      Thread.ofVirtual().name("quorate-grpc-part").start(() -> known.parted(from));
+      Thread.ofVirtual().name("quorate-grpc-disconnect").start(() -> known.parted(from));
     }
   }
 
@@ -96,7 +96,7 @@ final class PeerInbox {
         message = codec.decode(wire);
       } catch (MalformedMessage e) {
         stats.malformed.increment();
-        log.debug("dropped a message of {}: {}", from, e.getMessage());
+        log.debug("dropped a malformed message from {}: {}", from, e.getMessage());
         continue;
       }
       stats.messagesReceived.increment();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * then resumes with a prefix of the messages, which every protocol can use, rather than with a gap.
  *
  * <p>Priority messages, which may overtake others, bypass the regular queue. If the peer supports a
- * fast lane, they also overtake on the connection and wait only for data already in the socket
- * buffer.
+ * priority stream, they also overtake on the connection and wait only for data already in the
+ * socket buffer.
  */
 final class PeerStream {
   /** The number of bytes that gRPC may buffer before the stream is no longer ready. */

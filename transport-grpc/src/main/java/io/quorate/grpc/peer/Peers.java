@@ -114,7 +114,7 @@ final class Peers {
       try {
         return Endpoint.parse(member.address());
       } catch (IllegalArgumentException e) {
-        log.warn("the address of {} is of no use: {}", member.node(), e.getMessage());
+        log.warn("ignoring the invalid address of {}: {}", member.node(), e.getMessage());
       }
     }
     Endpoint configured = config.members().get(member.node());

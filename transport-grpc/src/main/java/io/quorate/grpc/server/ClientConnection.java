@@ -177,7 +177,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void fail(String received) {
-    log.warn("closing the connection of a client: received {}", received);
+    log.warn("closing a client connection: received {}", received);
     pump.close(Status.INVALID_ARGUMENT.withDescription("received " + received), new Metadata());
   }
 
@@ -190,7 +190,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     try {
       hello = ClientHello.parseFrom(frame.message());
     } catch (InvalidProtocolBufferException e) {
-      fail("a handshake that cannot be read: " + e.getMessage());
+      fail("a malformed handshake: " + e.getMessage());
       return;
     }
     // Reply even on a mismatch, so that the client can report both values.
@@ -208,7 +208,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       refuseStream(
           Refusal.of(
               RefusalCode.UNSUPPORTED,
-              "the client speaks version %s of the protocol, node %s speaks %s"
+              "the client uses protocol version %s, but node %s uses %s"
                   .formatted(
                       hello.getProtocolVersion(), config.self(), QuorateMethods.PROTOCOL_VERSION)));
       return;
@@ -217,7 +217,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       refuseStream(
           Refusal.of(
               RefusalCode.UNSUPPORTED,
-              "the client wants group \"%s\", node %s belongs to group \"%s\""
+              "the client expects group \"%s\", but node %s belongs to group \"%s\""
                   .formatted(hello.getGroup(), config.self(), config.group())));
       return;
     }
@@ -238,7 +238,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       case Records.What.READ -> {
         ReadConsistency consistency = consistency(record.detail(), record.first());
         if (consistency == null) {
-          refused(tag, unknown("freshness", record.detail()));
+          refused(tag, unknown("read consistency", record.detail()));
         } else {
           door.read(consistency, record.payload(), this, tag);
         }
@@ -255,7 +255,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
           door.ask(subject, record.payload(), this, tag);
         }
       }
-      default -> refused(tag, unknown("kind of call", record.what()));
+      default -> refused(tag, unknown("call type", record.what()));
     }
   }
 
@@ -276,7 +276,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private void command(Records record, long tag) {
     int kind = record.detail();
     if (!isForClients(kind, record)) {
-      refused(tag, unknown("kind of command", kind));
+      refused(tag, unknown("command type", kind));
       return;
     }
     if (record.payloadBytes() >= LARGE_BYTES) {
@@ -347,7 +347,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private Refusal unknown(String what, int number) {
     return Refusal.of(
         RefusalCode.UNSUPPORTED,
-        "node " + config.self() + " knows no " + what + " " + number + "; it runs another release");
+        "node "
+            + config.self()
+            + " does not support "
+            + what
+            + " "
+            + number
+            + "; it runs a different release");
   }
 
   @Override

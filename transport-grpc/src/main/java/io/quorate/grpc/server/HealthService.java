@@ -21,7 +21,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
   @Override
   public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> reply) {
     if (!request.getService().isEmpty()) {
-      String unknown = "ask for the whole server, by an empty name: there is no other service";
+      String unknown = "unknown service. Use an empty service name to check the whole server";
       reply.onError(Status.NOT_FOUND.withDescription(unknown).asRuntimeException());
       return;
     }

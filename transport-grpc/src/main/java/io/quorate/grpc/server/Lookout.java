@@ -27,7 +27,7 @@ final class Lookout implements AutoCloseable {
     ScheduledFuture<?> unused =
         EventLoops.shared()
             .schedule(
-                () -> Thread.ofVirtual().name("quorate-look").start(this::look), every.toNanos());
+                () -> Thread.ofVirtual().name("quorate-reload").start(this::look), every.toNanos());
   }
 
   private void look() {

@@ -91,10 +91,10 @@ final class Port {
               + listen
               + ": group "
               + groups.firstKey()
-              + " has the port in this process with another quorate.tls or quorate.grpc.message;"
-              + " give group "
+              + " in this process uses the port with a different quorate.tls or"
+              + " quorate.grpc.message. Give group "
               + config.group()
-              + " the same, or another port",
+              + " the same settings or another port",
           null);
     }
     groups.put(config.group().value(), services);
@@ -179,7 +179,7 @@ final class Port {
               + (taken
                   ? "; stop the process that uses the port (another replica?), or change the"
                       + " address"
-                  : "; use an address of this machine and a free port: correct the address")
+                  : "; use an address of this machine and a free port. Correct the address")
               + " of node "
               + config.self()
               + " in quorate.members",

@@ -68,7 +68,7 @@ public record ServerConfig(
     /** Validates the limits. */
     public Limits {
       if (messageBytesMax < 1 || callsMax < 1 || repliesBytesMax < 1 || frameBytes < 1) {
-        throw new IllegalArgumentException("the limits of a server must be positive");
+        throw new IllegalArgumentException("server limits must be positive");
       }
     }
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keeps the answers of a gateway, and notices a call that is answered twice. */
+/** Records a gateway's responses and detects duplicates. */
 final class Answers implements ReplySink {
   private final Map<Long, byte[]> results = new TreeMap<>();
   private final Map<Long, Refusal> refusals = new TreeMap<>();
@@ -42,7 +42,7 @@ final class Answers implements ReplySink {
   }
 
   void await(int calls) {
-    Await.until(calls + " answers came", () -> flushed() >= calls);
+    Await.until(calls + " responses have arrived", () -> flushed() >= calls);
   }
 
   synchronized int flushed() {

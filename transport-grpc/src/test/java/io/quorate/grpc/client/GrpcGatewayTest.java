@@ -54,7 +54,7 @@ final class GrpcGatewayTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final ClientConfig QUICK = limits(1 << 17, 64L << 20);
 
-  /** For servers that are not expected to say the right thing, however long they are given. */
+  /** A short handshake timeout, for servers that never complete the handshake. */
   private static final ClientConfig HASTY = limits(10, 1 << 20, Duration.ofMillis(100));
 
   private static ClientConfig limits(int callsMax, long queueBytesMax) {
@@ -89,7 +89,7 @@ final class GrpcGatewayTest {
             ServerConfig.Limits.DEFAULT));
   }
 
-  /** Another test's connection may have taken the port for a moment. */
+  /** Retries binding the port, because another test's connection may be using it briefly. */
   private static GrpcServer serverOnceFree(int port) {
     AtomicReference<GrpcServer> server = new AtomicReference<>();
     Await.until(
@@ -166,7 +166,7 @@ final class GrpcGatewayTest {
       silent.close();
       try (GrpcServer server = serverOnceFree(silent.getLocalPort())) {
         server.serveClients(new EchoDoor());
-        Await.until("it has connected after all", gateway::connected);
+        Await.until("the gateway has reconnected", gateway::connected);
       }
     }
   }
@@ -281,7 +281,7 @@ final class GrpcGatewayTest {
             new AdminCommand.TransferLeadership(null),
             new AdminCommand.TakeSnapshot());
     assertThat(answers.refusals().get(12L))
-        .isEqualTo(Refusal.of(RefusalCode.UNSUPPORTED, "no snapshots here"));
+        .isEqualTo(Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are not supported"));
   }
 
   @Test
@@ -312,7 +312,7 @@ final class GrpcGatewayTest {
     }
   }
 
-  @Test // each time it was sent it ended the connection, and with it the calls of all others
+  @Test // sending it would close the connection and fail all other calls
   void whatNoReplicaCanReadIsNotSent() {
     try (GrpcServer server = serving(new EchoDoor());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
@@ -349,7 +349,7 @@ final class GrpcGatewayTest {
         assertThat(answers.refusals().get(i).code()).isEqualTo(RefusalCode.INDETERMINATE);
       }
       assertThat(answers.refusals().get(500L).code()).isEqualTo(RefusalCode.NOT_READY);
-      Await.until("the loss is known", () -> !gateway.connected());
+      Await.until("the disconnect is detected", () -> !gateway.connected());
     }
   }
 
@@ -372,7 +372,7 @@ final class GrpcGatewayTest {
       List<Long> overloaded = new ArrayList<>();
       long[] next = {0};
       Await.until(
-          "nothing more is taken",
+          "the send queue is full",
           () -> {
             gateway.submit(
                 CommandKind.SESSION, 1, next[0], 0, payload, 0, payload.length, answers, next[0]);
@@ -399,7 +399,7 @@ final class GrpcGatewayTest {
           answers.refusals().values().stream()
               .filter(refusal -> refusal.code() == RefusalCode.INDETERMINATE)
               .count();
-      assertThat(unsent).as("what waited in the queue").isBetween(1L, 11L);
+      assertThat(unsent).as("commands still in the send queue").isBetween(1L, 11L);
       assertThat(sent).isPositive();
       assertThat(unsent + sent + refusedBefore).isEqualTo(next[0]);
     }
@@ -418,7 +418,7 @@ final class GrpcGatewayTest {
       answers.await(2);
       assertThat(answers.refusals().keySet()).containsExactly(10L, 11L);
       assertThat(answers.refusals().get(10L).code()).isEqualTo(RefusalCode.OVERLOADED);
-      Await.until("the others arrived", () -> door.count() == 10);
+      Await.until("the accepted commands have arrived", () -> door.count() == 10);
       door.release();
       answers.await(12);
       submit(gateway, 12, answers);
@@ -436,10 +436,10 @@ final class GrpcGatewayTest {
     try (GrpcGateway gateway = GrpcGateway.connect(QUICK, first.endpoint())) {
       Await.value(gateway.welcome());
       first.close();
-      Await.until("nobody listens is known", () -> gateway.problem().isPresent());
+      Await.until("a reconnect attempt has failed", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.UNREACHABLE);
       Await.until(
-          "calls are refused at once",
+          "calls are rejected immediately",
           () -> {
             int before = answers.count();
             submit(gateway, before, answers);
@@ -449,7 +449,7 @@ final class GrpcGatewayTest {
       assertThat(last.code()).isEqualTo(RefusalCode.NOT_READY);
       try (GrpcServer second = server(port)) {
         second.serveClients(new EchoDoor());
-        Await.until("there is a connection again", gateway::connected);
+        Await.until("the gateway has reconnected", gateway::connected);
         assertThat(gateway.problem()).isEmpty();
         Answers fresh = new Answers();
         submit(gateway, 1, fresh);
@@ -497,7 +497,7 @@ final class GrpcGatewayTest {
       answers.await(2);
       assertThat(answers.results()).containsKey(1L);
       Await.value(drained);
-      Await.until("the client is turned away", () -> gateway.problem().isPresent());
+      Await.until("the client is rejected", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().text()).contains("n1 is closing");
     }
   }
@@ -510,7 +510,7 @@ final class GrpcGatewayTest {
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       gateway.ask(Gateway.Subject.EVENTS, new byte[1], answers, 1);
       gateway.flush();
-      Await.until("the question arrived", () -> door.reads().size() == 1);
+      Await.until("the watch request has arrived", () -> door.reads().size() == 1);
       Await.value(server.drainClients());
       answers.await(1);
       assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
@@ -527,7 +527,7 @@ final class GrpcGatewayTest {
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       gateway.ask(Gateway.Subject.EVENTS, new byte[] {7}, answers, 1);
       gateway.flush();
-      Await.until("the question arrived", () -> door.reads().size() == 1);
+      Await.until("the watch request has arrived", () -> door.reads().size() == 1);
       door.release();
       answers.await(1);
       assertThat(answers.results().get(1L)).containsExactly(7);
@@ -538,11 +538,11 @@ final class GrpcGatewayTest {
   void saysThatTheReplicaIsStarting() {
     try (GrpcServer server = server(0);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      Await.until("it is known", () -> gateway.problem().isPresent());
+      Await.until("the gateway reports a problem", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.NOT_READY);
       assertThat(gateway.problem().orElseThrow().text()).contains("n1 is starting");
       server.serveClients(new EchoDoor());
-      Await.until("it serves", gateway::connected);
+      Await.until("the gateway is connected", gateway::connected);
       assertThat(gateway.problem()).isEmpty();
     }
   }
@@ -591,7 +591,8 @@ final class GrpcGatewayTest {
   @Test
   void nobodyListens() throws IOException {
     int port = FreePorts.one();
-    assertProblem(QUICK, new Endpoint("127.0.0.1", port), Kind.UNREACHABLE, "nobody listens");
+    assertProblem(
+        QUICK, new Endpoint("127.0.0.1", port), Kind.UNREACHABLE, "no server is listening");
   }
 
   @Test
@@ -610,7 +611,7 @@ final class GrpcGatewayTest {
           limits(10, 1 << 20, Duration.ofSeconds(10)),
           new Endpoint("127.0.0.1", http.getAddress().getPort()),
           Kind.NOT_QUORATE,
-          "no Quorate replica",
+          "not a Quorate replica",
           "check host and port");
     } finally {
       http.stop(0);
@@ -620,7 +621,7 @@ final class GrpcGatewayTest {
   @Test
   void aGrpcServerOfSomethingElse() {
     try (FakeServer other = new FakeServer(QuorateMethods.EXCHANGE, (call, frame) -> {})) {
-      assertProblem(QUICK, other.endpoint(), Kind.NOT_QUORATE, "no Quorate replica");
+      assertProblem(QUICK, other.endpoint(), Kind.NOT_QUORATE, "not a Quorate replica");
     }
   }
 
@@ -635,14 +636,14 @@ final class GrpcGatewayTest {
     }
   }
 
-  @Test // its machine may be too busy for a first handshake in that time
+  @Test // the first handshake can be slow on a busy machine
   void whoNeverConnectedWaitsLongerEachTime() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         GrpcGateway gateway =
             GrpcGateway.connect(HASTY, new Endpoint("127.0.0.1", silent.getLocalPort()))) {
       for (int millis : new int[] {100, 200, 400}) {
         Await.until(
-            "it waited for " + millis + " ms",
+            "the handshake has timed out after " + millis + " ms",
             () ->
                 gateway
                     .problem()
@@ -656,7 +657,7 @@ final class GrpcGatewayTest {
     return problem.toString().contains(part);
   }
 
-  @Test // a connection can be refused before its attempt is wholly set up
+  @Test // a connection can be refused before the attempt is fully initialized
   void refusedConnectionsLeaveNoChannelOpen() throws IOException {
     Endpoint nobody = new Endpoint("127.0.0.1", FreePorts.one());
     Endpoint forgotten = new Endpoint("127.0.0.1", FreePorts.one());
@@ -667,7 +668,7 @@ final class GrpcGatewayTest {
         gateways.add(GrpcGateway.connect(QUICK, nobody));
       }
       Await.until(
-          "they tried often",
+          "more than 500 connection attempts have failed",
           () -> {
             gateways.forEach(gateway -> gateway.problem().ifPresent(attempts::add));
             return attempts.size() > 500;
@@ -676,10 +677,10 @@ final class GrpcGatewayTest {
       gateways.clear();
       Channels.open(forgotten, 0, null, null, 1 << 10, channel -> {}, status -> {});
       Await.until(
-          "the channel that this test forgot is found",
+          "gRPC reports the deliberately leaked channel",
           () -> {
             System.gc();
-            // The next one looks for others.
+            // Creating a channel triggers gRPC's leak detection.
             Channels.open(
                 nobody, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
             return orphans.mention(forgotten);
@@ -688,7 +689,9 @@ final class GrpcGatewayTest {
     }
   }
 
-  /** What gRPC says of channels that nobody holds and nobody has shut down. */
+  /**
+   * Captures gRPC's warnings about channels that were garbage-collected without being shut down.
+   */
   private static final class Orphans extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("io.grpc.internal.ManagedChannelOrphanWrapper");
     private final List<String> messages = new CopyOnWriteArrayList<>();

@@ -15,7 +15,7 @@ import io.quorate.sim.contract.Await;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a server takes of a client that sends megabytes. */
+/** Tests the server's back-pressure on a client that sends large commands. */
 final class LargeCommandsTest {
   private static final int COMMANDS = 60;
 
@@ -34,13 +34,13 @@ final class LargeCommandsTest {
                 new TreeMap<>(),
                 null,
                 ServerConfig.Limits.DEFAULT))) {
-      server.serveClients(door); // before somebody connects: it refuses whoever comes earlier
+      server.serveClients(door); // must come first, or the server rejects the client
       try (GrpcGateway gateway = GrpcGateway.connect(ClientConfig.of(group), server.endpoint())) {
         for (int i = 0; i < COMMANDS; i++) {
           gateway.submit(CommandKind.SESSION, 1, i, 0, command, 0, command.length, answers, i);
         }
         gateway.flush();
-        Await.until("the server has had enough", () -> door.count() >= 48);
+        Await.until("the server has reached its limit of pending bytes", () -> door.count() >= 48);
         assertThat(door.count()).isLessThan(COMMANDS);
         door.release();
         answers.await(COMMANDS);

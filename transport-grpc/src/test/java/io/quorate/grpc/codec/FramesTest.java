@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Frames survive the way, and nothing that is not a frame is taken for one. */
+/** Tests that frames round-trip and that malformed input is rejected. */
 final class FramesTest {
   private final Marshaller<PeerFrame> peers = new PeerFrameMarshaller();
   private final Marshaller<CallFrame> calls = new CallFrameMarshaller();
@@ -80,7 +80,7 @@ final class FramesTest {
             new java.io.OutputStream() {
               @Override
               public void write(int b) {
-                throw new AssertionError("byte by byte");
+                throw new AssertionError("unexpected single-byte write");
               }
 
               @Override
@@ -115,7 +115,7 @@ final class FramesTest {
     }
     for (int length = 0; length < frame.length; length++) {
       PeerFrame parsed = peers.parse(new ByteArrayInputStream(Arrays.copyOf(frame, length)));
-      assertThat(parsed).as("cut at %s", length).isInstanceOf(PeerFrame.Malformed.class);
+      assertThat(parsed).as("truncated at %s", length).isInstanceOf(PeerFrame.Malformed.class);
     }
     assertThat(peers.parse(new ByteArrayInputStream(Arrays.copyOf(frame, frame.length + 1))))
         .isInstanceOf(PeerFrame.Malformed.class);
@@ -182,7 +182,7 @@ final class FramesTest {
     }
   }
 
-  /** Bytes that an earlier release wrote must be understood for as long as the version stays. */
+  /** The wire format must not change unless the protocol version changes. */
   @Test
   void goldenFrames() throws IOException {
     byte[] messages =

@@ -9,7 +9,7 @@ import io.quorate.api.statemachine.Codec;
 import io.quorate.grpc.proto.Member;
 import org.junit.jupiter.api.Test;
 
-/** The line by which users of protobuf have a codec, as docs/library.md gives it. */
+/** Tests the protobuf codec example in {@code docs/library.md}. */
 class ProtobufCodecTest {
   @Test
   void aMessageHasACodecInOneLine() {

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a file may say of who may do what, and how it is told what is wrong. */
+/** Tests parsing and validation of the {@code quorate.access} settings. */
 final class AccessSectionTest {
   private static final String HASH =
       "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08";
@@ -81,16 +81,18 @@ final class AccessSectionTest {
     assertThat(problems("access { tokens { \"shop@eu\" = hunter2 }, write = \"shop@eu\" }"))
         .first()
         .asString()
-        .startsWith("quorate.access.tokens.\"shop@eu\" (line 2) is no SHA-256: write the 64 digits")
+        .startsWith(
+            "quorate.access.tokens.\"shop@eu\" (line 2) is not a SHA-256 hash. Use the 64 hex"
+                + " digits")
         .doesNotContain("hunter2");
     assertThat(problems("access { peers = named }"))
         .containsExactly(
-            "quorate.access.write is missing, and so are read and operate: name who may do that, or"
-                + " anybody");
+            "quorate.access.write is missing. Set at least one of read, write and operate to a list"
+                + " of names or to anybody");
     assertThat(problems("access { write = ann }"))
         .containsExactly(
-            "quorate.access.write (line 2) names ann, who has no token in quorate.access.tokens,"
-                + " and without quorate.tls there are no certificates");
+            "quorate.access.write (line 2) lists ann, which has no token in quorate.access.tokens."
+                + " Add a token, or configure quorate.tls to use certificates");
     assertThat(problems("access { wirte = anybody, read = anybody }"))
         .containsExactly(
             "quorate.access.wirte (line 2) is not a known key; did you mean quorate.access.write?");
@@ -100,7 +102,8 @@ final class AccessSectionTest {
         .contains("must have only names in its list");
     assertThat(problems("access { write = a, tokens { a = " + HASH + ", b = " + HASH + " } }"))
         .containsExactly(
-            "quorate.access.tokens.b (line 2) is the token of a, too: give each its own");
+            "quorate.access.tokens.b (line 2) duplicates the token of a. Use a different token for"
+                + " each name");
   }
 
   @Test
@@ -111,8 +114,9 @@ final class AccessSectionTest {
     String apart = access + "members { n1 = \"127.0.0.1:1\", n2 = \"10.0.0.2:1\" }\n";
     assertThat(problems(apart))
         .containsExactly(
-            "quorate.access.tokens (line 2) would send tokens to 10.0.0.2:1 in plain text: set"
-                + " quorate.tls, or quorate.grpc.plain-tokens = true on a network that you trust");
+            "quorate.access.tokens (line 2) would send tokens to 10.0.0.2:1 in plain text."
+                + " Configure quorate.tls, or set quorate.grpc.plain-tokens = true on a trusted"
+                + " network");
     assertThat(problems(apart + "grpc.plain-tokens = true")).isEmpty();
   }
 }

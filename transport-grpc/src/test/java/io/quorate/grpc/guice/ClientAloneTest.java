@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A client needs this module and {@code quorate-node}, whatever its group's file says to replicas:
- * this module's own class path has no backend and no storage.
+ * Tests that a client needs only this module and {@code quorate-node}, regardless of the configured
+ * backend and storage engine. Neither is on this module's class path.
  */
 final class ClientAloneTest {
   private static final NodeId N1 = NodeId.of("n1");
@@ -82,7 +82,7 @@ final class ClientAloneTest {
         .hasMessageContaining("quorate.backend is missing: name one of paxos, raft, s3, vsr");
   }
 
-  /** The replica has no peers. */
+  /** A stub codec for a replica without peers. */
   private static final class NoMessages implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {

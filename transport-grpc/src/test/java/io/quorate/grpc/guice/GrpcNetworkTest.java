@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The network as nodes use it. */
+/** Tests the gRPC transport through the {@link Network} interface. */
 @Isolated("inspects all threads of the JVM")
 final class GrpcNetworkTest {
   private static final GroupId ORDERS = GroupId.of("orders");
@@ -122,7 +122,7 @@ final class GrpcNetworkTest {
       var report = Await.value(remote.report(PATIENCE_NANOS));
       assertThat(report.appliedSlot()).isEqualTo(88);
       assertThat(report.counters())
-          .as("what the network has to tell is added")
+          .as("the report includes transport counters")
           .containsEntry("commands_applied", 41L)
           .containsKey("peer_messages_sent");
       first.stopServing();
@@ -149,7 +149,7 @@ final class GrpcNetworkTest {
     try (RemoteReplica nobody = network.connect(ORDERS, members.get(N1))) {
       assertThat(Await.failure(nobody.introduction(PATIENCE_NANOS)))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("nobody listens on " + members.get(N1));
+          .hasMessageContaining("no server is listening on " + members.get(N1));
       assertThat(Await.failure(nobody.report(PATIENCE_NANOS))).isInstanceOf(IOException.class);
     }
   }

@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The contract of all transports, over real sockets. */
+/** Runs the transport contract tests over real sockets. */
 final class GrpcTransportContractTest extends TransportContract {
 
   @Override
@@ -62,7 +62,7 @@ final class GrpcTransportContractTest extends TransportContract {
     }
   }
 
-  /** A process has both, and loses both. */
+  /** A transport that also closes its server, as a process exit would. */
   private record WithServer(GrpcTransport transport, GrpcServer server) implements Transport {
     @Override
     public void start(Listener listener) {

@@ -64,7 +64,7 @@ final class GrpcTransportTest {
         assertThat(a.next().text()).isEqualTo(i + "+");
       }
       assertThat(a.transport.stats().counters().get("peer_frames_received"))
-          .as("many messages travel in one frame")
+          .as("messages are batched into frames")
           .isLessThan(10_000);
     }
   }
@@ -131,7 +131,7 @@ final class GrpcTransportTest {
       a.awaitConnected(B);
       first.close();
       group.servers.get(B).close();
-      Await.until("the loss is noticed", () -> !a.transport.connected(B));
+      Await.until("the disconnect is detected", () -> !a.transport.connected(B));
       group.bind(B, group.members.get(B).port());
       End second = group.started(B);
       a.awaitConnected(B);
@@ -147,7 +147,7 @@ final class GrpcTransportTest {
       End first = group.started(A);
       b.awaitConnected(A);
       first.close();
-      Await.until("the loss is noticed", () -> !b.transport.connected(A));
+      Await.until("the disconnect is detected", () -> !b.transport.connected(A));
       End second = group.started(A);
       b.awaitConnected(A);
       b.send(A, Note.of("welcome back"));
@@ -155,7 +155,7 @@ final class GrpcTransportTest {
     }
   }
 
-  @Test // the other one would have to dial, and has the old address until its own restart
+  @Test // the peer that normally dials keeps the old address until it restarts
   void aMemberThatMovedFindsTheOthers() throws IOException {
     try (Replicas group = new Replicas(A, B)) {
       PeerConfig outdated = group.config(A);
@@ -179,7 +179,7 @@ final class GrpcTransportTest {
         a.send(B, Note.of("found at start " + start));
         assertThat(moved.next().text()).isEqualTo("found at start " + start);
         moved.close();
-        Await.until("the loss is noticed", () -> !a.transport.connected(B));
+        Await.until("the disconnect is detected", () -> !a.transport.connected(B));
       }
     }
   }
@@ -253,7 +253,7 @@ final class GrpcTransportTest {
       b.awaitConnected(A);
       b.close();
       a.send(B, Note.of("too late"));
-      Await.until("the loss is noticed", () -> !a.transport.connected(B));
+      Await.until("the disconnect is detected", () -> !a.transport.connected(B));
       assertThat(b.received).isEmpty();
     }
   }

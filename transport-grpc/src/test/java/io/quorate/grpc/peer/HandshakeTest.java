@@ -23,12 +23,12 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that do not fit say so at both ends, and never exchange a message. */
+/** Tests that incompatible replicas both report the mismatch and exchange no messages. */
 final class HandshakeTest {
 
   private static ConnectionProblem problem(End end, NodeId peer) {
     Await.until(
-        "a lasting problem with " + peer + " is known",
+        "a persistent problem with " + peer + " is reported",
         () -> {
           ConnectionProblem problem = end.transport.peerProblems().get(peer);
           return problem != null && problem.lasting();
@@ -108,7 +108,7 @@ final class HandshakeTest {
       a.start();
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_NODE);
       assertThat(problem(a, B).text())
-          .contains("node c answers on " + group.members.get(C), "expects b", "quorate.members");
+          .contains("found node c at " + group.members.get(C), "expects b", "quorate.members");
       a.awaitConnected(C);
     }
   }
@@ -148,7 +148,7 @@ final class HandshakeTest {
       group.members.put(B, newer.endpoint());
       End a = group.started(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_VERSION);
-      assertThat(problem(a, B).text()).contains("99", "speaks 1", "same release");
+      assertThat(problem(a, B).text()).contains("99", "uses 1", "same release");
     }
     PeerConfig config;
     try (Replicas group = new Replicas(A, B)) {
@@ -175,7 +175,7 @@ final class HandshakeTest {
       group.members.put(B, rude.endpoint());
       End a = group.started(A);
       Await.until(
-          "the connection is given up",
+          "the malformed frame is counted",
           () -> a.transport.stats().counters().get("peer_malformed") > 0);
       assertThat(a.transport.connected(B)).isFalse();
       assertThat(a.received).isEmpty();
@@ -201,7 +201,8 @@ final class HandshakeTest {
               new PeerConfig(
                   GroupId.of("orders"), A, UUID.randomUUID(), "5eed", group.members, null, hasty));
       a.start();
-      Await.until("a problem is known", () -> a.transport.peerProblems().containsKey(B));
+      Await.until(
+          "a connection problem is reported", () -> a.transport.peerProblems().containsKey(B));
       assertThat(a.transport.peerProblems().get(B).text()).contains("no handshake within");
     }
   }
@@ -244,9 +245,9 @@ final class HandshakeTest {
             assertThat(a.transport.queuedBytes(B)).isLessThanOrEqualTo(1 << 20);
             return a.transport.stats().counters().get("peer_dropped_queue_full") > 100;
           });
-      // What gRPC and the sockets hold is bounded, too: a few windows, not all that was sent.
+      // The data buffered by gRPC and the sockets is also bounded, to a few flow control windows.
       assertThat(a.transport.stats().counters().get("peer_bytes_sent")).isLessThan(64L << 20);
-      // A message that alone is larger than the queue waits its turn like any other.
+      // A full queue drops messages but does not close the connection.
       assertThat(a.transport.connected(B)).isTrue();
     }
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas and clients find each other by whatever names the system knows. */
+/** Tests that replicas and clients can connect through any resolvable host name. */
 final class HostNamesTest {
   private static final ClientConfig CLIENT = ClientConfig.of(GroupId.of("orders"));
 
@@ -65,18 +65,18 @@ final class HostNamesTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX) // where all of 127.0.0.0/8 is this machine
+  @EnabledOnOs(OS.LINUX) // on Linux, all of 127.0.0.0/8 is loopback
   void aContainerThatComesBackWithAnotherAddressIsFound() throws UnknownHostException {
     HostNames.put("orders_moves", "127.0.0.1");
     GrpcServer first = server("127.0.0.1", 0);
     int port = first.port();
     try (GrpcGateway gateway = GrpcGateway.connect(CLIENT, new Endpoint("orders_moves", port))) {
-      Await.until("it is connected", gateway::connected);
+      Await.until("the gateway is connected", gateway::connected);
       first.close();
       Await.until("the connection is lost", () -> !gateway.connected());
       HostNames.put("orders_moves", "127.0.0.2");
       try (GrpcServer second = server("127.0.0.2", port)) {
-        Await.until("it is connected to " + second.endpoint(), gateway::connected);
+        Await.until("the gateway is connected to " + second.endpoint(), gateway::connected);
       }
     }
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client's certificate, signed by the group's authority, must not speak as a replica. */
+/** Tests that a client certificate signed by the group's CA cannot impersonate a replica. */
 final class ImpostorTest {
   private static TlsFiles node;
   private static TlsFiles client;
@@ -58,7 +58,9 @@ final class ImpostorTest {
         config.limits());
   }
 
-  /** Lets a, with this certificate, dial b. */
+  /**
+   * Connects replica A to B with the given certificate. An empty {@code refusal} expects success.
+   */
   private static void meet(TlsFiles ofA, boolean namedPeers, String refusal) {
     try (Replicas group = new Replicas()) {
       group.bind(A, 0, ofA);
@@ -71,7 +73,8 @@ final class ImpostorTest {
         a.awaitConnected(B);
         return;
       }
-      Await.until("a knows why", () -> a.transport.peerProblems().containsKey(B));
+      Await.until(
+          "replica a reports the rejection", () -> a.transport.peerProblems().containsKey(B));
       assertThat(a.transport.peerProblems().get(B).text()).isEqualTo(refusal);
       assertThat(b.transport.connected(A)).isFalse();
     }
@@ -82,8 +85,8 @@ final class ImpostorTest {
     meet(
         client,
         true,
-        "b refuses this node: the peer that claims to be a has a certificate of ann, urn:ann: it"
-            + " must name a or 127.0.0.1, unless quorate.access.peers = any");
+        "b rejected this node: the peer claims to be a, but its certificate is for ann, urn:ann."
+            + " Use a certificate for a or 127.0.0.1, or set quorate.access.peers = any");
   }
 
   @Test
@@ -101,11 +104,12 @@ final class ImpostorTest {
       a.start();
       b.start();
       unknown.start();
-      Await.until("b has refused", () -> unknown.transport.peerProblems().containsKey(B));
+      Await.until(
+          "replica b has rejected the peer", () -> unknown.transport.peerProblems().containsKey(B));
       assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
       assertThat(b.transport.connected(ann)).isFalse();
 
-      // Only a learns of the new member; b lags.
+      // Only replica A learns of the new member; B lags.
       List<Member> all = new ArrayList<>();
       group.members.forEach((id, at) -> all.add(new Member(id, Part.VOTER, at.toString(), null)));
       a.transport.members(all);
@@ -114,9 +118,7 @@ final class ImpostorTest {
     }
   }
 
-  /**
-   * The group is a, ann and b. The member a is down, and b has missed the change that added ann.
-   */
+  /** The members are A, B and "ann". A is down, and B has missed the change that added "ann". */
   @Test
   void aNewMemberThatMayOperateNeedsNoConfirmation() {
     NodeId ann = NodeId.of("ann");
@@ -137,7 +139,7 @@ final class ImpostorTest {
       added.start();
 
       Await.until(
-          "b has decided",
+          "replica b has accepted or rejected the peer",
           () -> added.transport.connected(B) || added.transport.peerProblems().containsKey(B));
 
       assertThat(added.transport.peerProblems()).doesNotContainKey(B);
@@ -152,7 +154,8 @@ final class ImpostorTest {
       original.awaitConnected(B);
       End clone = group.started(A);
 
-      Await.until("b has refused", () -> clone.transport.peerProblems().containsKey(B));
+      Await.until(
+          "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));
 
       assertThat(clone.transport.peerProblems().get(B).text())
           .contains("another process with the name a is connected to b");

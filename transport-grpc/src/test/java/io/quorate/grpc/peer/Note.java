@@ -7,7 +7,7 @@ import io.quorate.core.protocol.ProtocolMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A message of a protocol that says nothing: a number, and bytes that travel by reference. */
+/** A protocol message for tests, with a text and attachments. */
 record Note(String text, List<byte[]> attachments) implements ProtocolMessage {
 
   static Note of(String text, byte[]... attachments) {
@@ -19,13 +19,13 @@ record Note(String text, List<byte[]> attachments) implements ProtocolMessage {
     return "note";
   }
 
-  /** Those that say so go ahead. */
+  /** Returns true if the text starts with "quick", which marks a priority message. */
   @Override
   public boolean mayOvertake() {
     return text.startsWith("quick");
   }
 
-  /** Its codec; refuses texts that begin with an exclamation mark. */
+  /** A codec that treats a text starting with an exclamation mark as malformed. */
   static final class Codec implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {
@@ -37,7 +37,7 @@ record Note(String text, List<byte[]> attachments) implements ProtocolMessage {
     public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
       String text = new String(wire.head(), StandardCharsets.UTF_8);
       if (text.startsWith("!")) {
-        throw new MalformedMessage("not for us");
+        throw new MalformedMessage("injected decoding failure");
       }
       return new Note(text, wire.attachments());
     }

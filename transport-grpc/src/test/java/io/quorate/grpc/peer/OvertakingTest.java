@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Signs of life do not wait behind entries. */
+/** Tests that priority messages, such as heartbeats, are not delayed by large entries. */
 final class OvertakingTest {
 
   @Test
@@ -34,7 +34,7 @@ final class OvertakingTest {
       a.send(B, Note.of("entry", new byte[16 << 20]), Note.of("second entry", new byte[16 << 20]));
       long before = line.carriedBytes.get();
       line.carry(1 << 20);
-      Await.until("the entry is on its way", () -> line.carriedBytes.get() - before > 900 << 10);
+      Await.until("the entry is in flight", () -> line.carriedBytes.get() - before > 900 << 10);
       a.send(B, Note.of("quick"));
       line.carry(4 << 20);
       assertThat(b.next().text()).isEqualTo("quick");
@@ -45,7 +45,7 @@ final class OvertakingTest {
     }
   }
 
-  @Test // from the side that did not dial
+  @Test // sends from the side that accepted the connection
   void theOtherSideHasAFastLaneToo() {
     try (Replicas group = new Replicas(A, B)) {
       End b = group.started(B);
@@ -61,12 +61,12 @@ final class OvertakingTest {
       assertThat(received).filteredOn("entry"::equals).hasSize(8);
       assertThat(received)
           .filteredOn(text -> text.startsWith("quick"))
-          .as("none is lost")
+          .as("no priority message is lost")
           .hasSize(8);
     }
   }
 
-  @Test // as with a peer of an earlier release
+  @Test // peers of earlier releases have no priority stream
   void withoutAFastLaneItIsTheNextToLeave() {
     Line line = new Line();
     PeerStream stream = stream(line);
@@ -105,7 +105,7 @@ final class OvertakingTest {
     stream.offer(message("quick", 0), true);
     stream.drain();
     assertThat(fast.frames).containsExactly("quick");
-    stream.fastLane(null); // it broke
+    stream.fastLane(null); // simulates a failed priority stream
     stream.offer(message("quick again", 0), true);
     line.ready = 1;
     stream.drain();
@@ -120,7 +120,7 @@ final class OvertakingTest {
     return new WireMessage(name.getBytes(StandardCharsets.UTF_8), List.of(new byte[bytes]));
   }
 
-  /** Takes as many frames as it is ready for, and keeps the names of what is in them. */
+  /** A fake stream that accepts a set number of frames and records their message names. */
   private static final class Line implements PeerStream.Wire {
     final List<String> frames = new ArrayList<>();
     int ready = Integer.MAX_VALUE;

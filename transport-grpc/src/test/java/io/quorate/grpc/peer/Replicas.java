@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Transports of one group on free ports of this machine. */
+/** Runs the transports of one group on ephemeral loopback ports. */
 final class Replicas implements AutoCloseable {
   static final NodeId A = NodeId.of("a");
   static final NodeId B = NodeId.of("b");
@@ -39,7 +39,7 @@ final class Replicas implements AutoCloseable {
           Duration.ofMillis(50),
           Duration.ofSeconds(3));
 
-  /** One replica's end, and what it received. */
+  /** A replica's transport and the messages that it has received. */
   final class End implements Listener, AutoCloseable {
     final GrpcTransport transport;
     final BlockingQueue<Note> received = new LinkedBlockingQueue<>();

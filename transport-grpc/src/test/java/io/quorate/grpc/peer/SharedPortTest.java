@@ -27,7 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Several groups behind one port of each process. */
+/** Tests multiple groups that share one port per process. */
 final class SharedPortTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final GroupId STOCK = GroupId.of("stock");
@@ -35,7 +35,7 @@ final class SharedPortTest {
 
   private final List<End> ends = new ArrayList<>();
 
-  /** A replica of one group; what it received. */
+  /** A replica's server and transport, and the messages that it has received. */
   private final class End implements Listener, AutoCloseable {
     private final GroupId group;
     private final NodeId self;
@@ -83,7 +83,7 @@ final class SharedPortTest {
     ends.forEach(End::close);
   }
 
-  /** Two replicas of each of two groups, behind two ports. */
+  /** Starts two groups of two replicas each, on two shared ports. */
   private void startAll() {
     End first = new End(ORDERS, Replicas.A, new Endpoint("127.0.0.1", 0));
     End second = new End(ORDERS, Replicas.B, new Endpoint("127.0.0.1", 0));
@@ -132,7 +132,8 @@ final class SharedPortTest {
   void aGroupThatLeavesDisturbsNoOther() throws InterruptedException {
     startAll();
     ends.get(0).close();
-    Await.until("orders has lost it", () -> !ends.get(1).transport.connected(Replicas.A));
+    Await.until(
+        "group orders detects the disconnect", () -> !ends.get(1).transport.connected(Replicas.A));
     ends.get(2).transport.send(Replicas.B, List.of(Note.of("still here")));
     assertThat(heard(ends.get(3))).isEqualTo(Note.of("still here"));
     assertThat(ends.get(2).transport.stats().connects()).isEqualTo(1);
@@ -152,7 +153,7 @@ final class SharedPortTest {
     Endpoint port = ends.get(0).server.endpoint();
     assertThatThrownBy(() -> GrpcServer.bind(config(GroupId.of("bills"), Replicas.A, port, other)))
         .isInstanceOf(CannotListen.class)
-        .hasMessageContaining("group orders has the port in this process with another")
-        .hasMessageContaining("give group bills the same, or another port");
+        .hasMessageContaining("group orders in this process uses the port with a different")
+        .hasMessageContaining("Give group bills the same settings or another port");
   }
 }

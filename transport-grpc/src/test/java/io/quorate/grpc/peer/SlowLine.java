@@ -13,7 +13,7 @@ import java.net.Socket;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A line to a replica that carries, of what is sent to it, only as many bytes as it was given. */
+/** A TCP proxy that forwards only as many bytes to a replica as the test allows. */
 final class SlowLine implements AutoCloseable {
   private static final int PIECE_BYTES = 4 << 10;
 
@@ -33,7 +33,7 @@ final class SlowLine implements AutoCloseable {
     return new Endpoint("127.0.0.1", listener.getLocalPort());
   }
 
-  /** Lets about so many more bytes through. */
+  /** Allows approximately this many more bytes to be forwarded. */
   void carry(long bytes) {
     pieces.release((int) (bytes / PIECE_BYTES));
   }
@@ -47,7 +47,7 @@ final class SlowLine implements AutoCloseable {
         Thread.ofVirtual().start(() -> pass(far, near, false));
       }
     } catch (IOException e) {
-      pieces.release(1 << 20); // closed: whoever waits is to find out
+      pieces.release(1 << 20); // the proxy was closed, so unblock the forwarding threads
     }
   }
 
@@ -65,7 +65,7 @@ final class SlowLine implements AutoCloseable {
         out.write(piece, 0, read);
       }
     } catch (IOException e) {
-      // One side has ended, and so does the other.
+      // One socket was closed. The try block closes the other.
     }
   }
 

@@ -52,7 +52,7 @@ final class TlsTest {
 
   private static Kind lastingProblem(End end) {
     Await.until(
-        "a lasting problem is known",
+        "a persistent problem is reported",
         () ->
             end.transport.peerProblems().values().stream().anyMatch(problem -> problem.lasting()));
     return end.transport.peerProblems().get(B).kind();

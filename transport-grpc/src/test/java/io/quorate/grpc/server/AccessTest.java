@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what at a real port: by token, by certificate, by neither. */
+/** Tests access control on a real server, with tokens, certificates and anonymous clients. */
 final class AccessTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final GroupId ORDERS = GroupId.of("orders");
@@ -89,7 +89,7 @@ final class AccessTest {
     return new Token(file, false);
   }
 
-  /** What became of one call: null if it was answered. */
+  /** Makes a call and returns its refusal, or null if it succeeded. */
   private static @Nullable Refusal outcome(GrpcGateway gateway, Call call) {
     CompletableFuture<Refusal> refused = new CompletableFuture<>();
     CompletableFuture<Object> ended = new CompletableFuture<>();
@@ -130,7 +130,7 @@ final class AccessTest {
   private static final Call BACKUP =
       (gateway, sink) -> gateway.ask(Gateway.Subject.SNAPSHOTS, new byte[1], sink, 1);
 
-  /** The most that a client may do, each way of doing it tried. */
+  /** Tries each kind of call and returns the highest access level granted to the client. */
   private static Right allowed(GrpcServer server, @Nullable TlsFiles tls, @Nullable Token token) {
     ClientConfig config = new ClientConfig(ORDERS, tls, token, ClientConfig.Limits.DEFAULT);
     try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
@@ -159,7 +159,9 @@ final class AccessTest {
       assertThat(allowed(server, null, token("r-1"))).isEqualTo(Right.READ);
       assertThat(allowed(server, null, token("w-1"))).isEqualTo(Right.WRITE);
       assertThat(allowed(server, null, token("o-1"))).isEqualTo(Right.OPERATE);
-      assertThat(allowed(server, null, token("x-1"))).as("named nowhere").isEqualTo(Right.NONE);
+      assertThat(allowed(server, null, token("x-1")))
+          .as("token without rights")
+          .isEqualTo(Right.NONE);
       assertThat(allowed(server, null, token("guess"))).as("unknown").isEqualTo(Right.NONE);
       assertThat(allowed(server, null, null)).as("no token").isEqualTo(Right.NONE);
     }
@@ -170,15 +172,17 @@ final class AccessTest {
     AccessRules rules = rules(Map.of("r-1", "dashboard"), Map.of("dashboard", Right.READ));
     try (GrpcServer server = serve(new Access(() -> rules), null)) {
       assertThat(refusal(server, token("r-1"), WRITE))
-          .isEqualTo("dashboard may not write to group orders: name it in quorate.access.write");
+          .isEqualTo(
+              "dashboard may not write to group orders. Add this name to quorate.access.write");
       assertThat(refusal(server, token("r-1"), TRANSFER))
-          .isEqualTo("dashboard may not operate group orders: name it in quorate.access.operate");
+          .isEqualTo(
+              "dashboard may not operate group orders. Add this name to quorate.access.operate");
       assertThat(refusal(server, token("guess"), READ))
           .isEqualTo(
-              "a client with an unknown token may not read from group orders:"
-                  + " quorate.access.tokens must have its SHA-256");
+              "a client with an unknown token may not read from group orders. Add the token's"
+                  + " SHA-256 hash to quorate.access.tokens");
       assertThat(refusal(server, null, WRITE))
-          .startsWith("a client without a token may not write to group orders: give it one");
+          .startsWith("a client without a token may not write to group orders. Pass a token");
     }
   }
 
@@ -187,7 +191,9 @@ final class AccessTest {
     try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
       Refusal refusal = outcome(gateway, call);
       assertThat(refusal).isNotNull();
-      assertThat(refusal.code()).as("known to all releases").isEqualTo(RefusalCode.UNSUPPORTED);
+      assertThat(refusal.code())
+          .as("a refusal code that all releases support")
+          .isEqualTo(RefusalCode.UNSUPPORTED);
       assertThat(refusal.code().outcome()).isEqualTo(Outcome.NOT_APPLIED);
       return refusal.text();
     }
@@ -204,10 +210,10 @@ final class AccessTest {
                 server.endpoint())) {
       assertThat(outcome(gateway, WRITE)).isNull();
       settings.set(rules(Map.of("w-2", "shop"), Map.of("shop", Right.WRITE)));
-      Await.until("the old token ends", () -> outcome(gateway, WRITE) != null);
+      Await.until("the old token is rejected", () -> outcome(gateway, WRITE) != null);
       assertThat(gateway.connected()).isTrue();
       settings.set(first);
-      Await.until("it counts again", () -> outcome(gateway, WRITE) == null);
+      Await.until("the old token is accepted again", () -> outcome(gateway, WRITE) == null);
     }
   }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates that end: whose it is and when is said, and a renewed one is used at once. */
+/** Tests that errors identify an expired certificate, and that renewal needs no restart. */
 final class ExpiredCertificatesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -75,7 +75,7 @@ final class ExpiredCertificatesTest {
                 server.endpoint())) {
       assertThat(failure(client, server.endpoint()))
           .contains("the certificate of " + server.endpoint() + " expired at 20")
-          .endsWith(": renew it; no restart is needed");
+          .endsWith(". Renew it; no restart is needed");
       assertThat(Await.failure(gateway.welcome())).hasMessageContaining("expired at 20");
       Certificates.renew(node, ending);
       Await.until("the client connects", gateway::connected);
@@ -117,7 +117,7 @@ final class ExpiredCertificatesTest {
       Files.writeString(
           both, Files.readString(good.trusted()) + Files.readString(foreign.trusted()));
       Files.move(both, node.trusted(), StandardCopyOption.ATOMIC_MOVE);
-      Await.until("the client is let in", gateway::connected);
+      Await.until("the client is connected", gateway::connected);
     }
   }
 }

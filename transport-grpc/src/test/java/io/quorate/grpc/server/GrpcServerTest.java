@@ -86,7 +86,7 @@ final class GrpcServerTest {
     }
   }
 
-  /** As probes of Kubernetes and balancers ask it. */
+  /** Kubernetes probes and load balancers use this service. */
   @Test
   void answersTheHealthServiceOfGrpc() {
     EchoDoor door = new EchoDoor();
@@ -101,7 +101,7 @@ final class GrpcServerTest {
       assertThat(door.report().isServed()).isTrue();
       assertThat(health.check(whole).getStatus()).isEqualTo(ServingStatus.SERVING);
       assertThatThrownBy(() -> health.check(whole.toBuilder().setService("x").build()))
-          .hasMessageStartingWith("NOT_FOUND: ask for the whole server");
+          .hasMessageStartingWith("NOT_FOUND: unknown service. Use an empty service name");
       server.drainClients().join();
       assertThat(health.check(whole).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
     } finally {
