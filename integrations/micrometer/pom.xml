@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A module of its own, so that only those who use Micrometer get it. -->
+<!-- A separate module, so that only users of Micrometer depend on it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -14,7 +14,7 @@
 
   <artifactId>quorate-metrics-micrometer</artifactId>
   <name>quorate-metrics-micrometer</name>
-  <description>Metrics of a replica for Micrometer.</description>
+  <description>Micrometer metrics for Quorate replicas.</description>
 
   <properties>
     <module.name>io.quorate.micrometer</module.name>
@@ -29,7 +29,7 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>
-    <!-- A whole replica, and the registry whose names the documents have. -->
+    <!-- Tests run a replica and check the documented Prometheus metric names. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-vsr</artifactId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A module of its own, so that only those who use OpenTelemetry get it. -->
+<!-- A separate module, so that only users of OpenTelemetry depend on it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -14,7 +14,7 @@
 
   <artifactId>quorate-tracing-opentelemetry</artifactId>
   <name>quorate-tracing-opentelemetry</name>
-  <description>Traces of commands for OpenTelemetry.</description>
+  <description>OpenTelemetry tracing for Quorate commands.</description>
 
   <properties>
     <module.name>io.quorate.opentelemetry</module.name>
@@ -29,7 +29,7 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
-    <!-- A whole group, and an SDK that keeps what it is told. -->
+    <!-- Tests run a group and collect its spans in memory. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-raft</artifactId>

@@ -115,26 +115,31 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             "quorate.role",
             Tags.of("role", role.name().toLowerCase(Locale.ROOT)),
             null,
-            "1 for the role that the replica has, 0 for the others",
+            "1 for the replica's current role, 0 for the other roles",
             report -> report.protocol().role() == role ? 1 : 0);
       }
-      gauge("quorate.epoch", null, "Term, view or epoch", report -> report.protocol().epoch());
+      gauge(
+          "quorate.epoch",
+          null,
+          "Current term, view, ballot or epoch",
+          report -> report.protocol().epoch());
       gauge(
           "quorate.healthy",
           null,
-          "1 if the replica can do its part, as status says",
+          "1 if the replica is healthy, 0 otherwise",
           report -> report.healthy() ? 1 : 0);
       gauge(
           "quorate.leader.known",
           null,
-          "1 if the replica knows who leads",
+          "1 if the replica knows the current leader, 0 otherwise",
           report -> report.protocol().leader() == null ? 0 : 1);
-      count("quorate.role.changes", null, "Changes of role, epoch or leader", "role_changes");
+      count(
+          "quorate.role.changes", null, "Number of role, epoch or leader changes", "role_changes");
       count(
           "quorate.elections",
           Tags.empty(),
           null,
-          "Leaders that the replica lost, itself included",
+          "Number of times the replica lost its leader or its own leadership",
           seen -> elections(seen.metrics().roles().elections()));
     }
 
@@ -148,7 +153,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
               "quorate.elections.by.reason",
               Tags.of("reason", reason),
               null,
-              "The same by what the replica gave as the reason",
+              "Number of leader losses, by reason",
               seen -> seen.metrics().roles().elections().getOrDefault(reason, 0L));
         }
       }
@@ -171,45 +176,56 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           "entries",
           "Entries known to be committed and not yet applied",
           report -> Math.max(0, report.protocol().commitSlot() - report.appliedSlot()));
-      gauge("quorate.log.size", BYTES, "Log on disk", ReplicaReport::logBytes);
-      count("quorate.log.written", BYTES, "Log entries made durable", "log_bytes_written");
-      times("quorate.log.sync.time", "Writes of the log made durable", ConsensusMetrics::syncTimes);
-      count("quorate.log.repaired", "entries", "Damaged entries put back", "entries_repaired");
+      gauge("quorate.log.size", BYTES, "Size of the log on disk", ReplicaReport::logBytes);
+      count("quorate.log.written", BYTES, "Bytes durably written to the log", "log_bytes_written");
+      times("quorate.log.sync.time", "Latency of durable log writes", ConsensusMetrics::syncTimes);
+      count(
+          "quorate.log.repaired",
+          "entries",
+          "Number of corrupt log entries repaired",
+          "entries_repaired");
       gauge(
           "quorate.snapshot.age",
           SECONDS,
-          "Time since the state of the newest snapshot",
+          "Age of the state in the latest snapshot",
           report -> age(report.snapshot()));
       gauge(
           "quorate.snapshot.size",
           BYTES,
-          "Newest snapshot",
+          "Size of the latest snapshot",
           report -> report.snapshot() == null ? Double.NaN : report.snapshot().sizeBytes());
-      count("quorate.snapshots.taken", null, "Snapshots taken", "snapshots_taken");
+      count("quorate.snapshots.taken", null, "Number of snapshots taken", "snapshots_taken");
       count(
-          "quorate.snapshots.installed", null, "Snapshots got from others", "snapshots_installed");
+          "quorate.snapshots.installed",
+          null,
+          "Number of snapshots received and installed",
+          "snapshots_installed");
     }
 
     void commands() {
       times(
           "quorate.command.time",
-          "From taking a command to its answer, on the leader",
+          "Command latency on the leader, from admission to response",
           ConsensusMetrics::commandTimes);
       times(
           "quorate.queue.time",
-          "The part of it before the protocol took the command",
+          "Time that commands are queued on the leader before they are proposed",
           ConsensusMetrics::queueTimes);
-      count("quorate.commands.applied", null, "Commands applied", "commands_applied");
-      count("quorate.commands.refused", null, "Commands refused, not logged", "commands_refused");
-      count("quorate.reads", null, "Reads answered", "reads_served");
-      gauge("quorate.sessions", null, "Open sessions of clients", ReplicaReport::sessions);
+      count("quorate.commands.applied", null, "Number of commands applied", "commands_applied");
+      count(
+          "quorate.commands.refused",
+          null,
+          "Number of commands rejected before they reached the log",
+          "commands_refused");
+      count("quorate.reads", null, "Number of reads served", "reads_served");
+      gauge("quorate.sessions", null, "Number of open client sessions", ReplicaReport::sessions);
     }
 
     void stateMachine() {
       count(
           "quorate.commands.failed",
           null,
-          "Commands that failed in the state machine",
+          "Number of commands that failed in the state machine",
           "commands_failed");
       gauge(
           "quorate.state.machine.version",
@@ -232,24 +248,36 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       gauge(
           "quorate.effects.waiting",
           null,
-          "Effects that are not done",
+          "Number of pending effects",
           report -> counter(report, "effects_waiting"));
       gauge(
           "quorate.effects.oldest",
           SECONDS,
-          "Age of the oldest of them",
+          "Age of the oldest pending effect",
           report -> counter(report, "effects_oldest_ms") / 1000.0);
       gauge(
           "quorate.effects.dead",
           null,
-          "Effects given up, which wait for an operator",
+          "Number of dead-letter effects that need operator action",
           report -> counter(report, "effects_dead"));
-      gauge("quorate.timers", null, "Timers set", report -> counter(report, "timers"));
+      gauge(
+          "quorate.timers",
+          null,
+          "Number of scheduled timers",
+          report -> counter(report, "timers"));
     }
 
     void messages() {
-      count("quorate.messages.sent", null, "Messages to other replicas", "messages_sent");
-      count("quorate.messages.dropped", null, "Messages dropped", "messages_dropped");
+      count(
+          "quorate.messages.sent",
+          null,
+          "Number of messages sent to other replicas",
+          "messages_sent");
+      count(
+          "quorate.messages.dropped",
+          null,
+          "Number of received messages dropped because the inbox or the disk was full",
+          "messages_dropped");
     }
 
     void objects() {
@@ -258,18 +286,22 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             "quorate.object.requests",
             Tags.of("request", request),
             null,
-            "Requests to the object store",
+            "Number of object store requests",
             seen -> requests(seen.report(), request));
       }
-      count("quorate.object.sent", BYTES, "Bytes of objects written", "object_bytes_up");
-      count("quorate.object.received", BYTES, "Bytes of objects read", "object_bytes_down");
+      count("quorate.object.sent", BYTES, "Bytes uploaded to the object store", "object_bytes_up");
+      count(
+          "quorate.object.received",
+          BYTES,
+          "Bytes downloaded from the object store",
+          "object_bytes_down");
       ToDoubleFunction<SortedMap<String, Long>> known = price;
       if (known != null) {
         count(
             "quorate.object.cost",
             Tags.empty(),
             "dollars",
-            "What the requests cost by the price list",
+            "Estimated cost of object store requests",
             seen -> known.applyAsDouble(seen.report().counters()));
       }
     }
@@ -293,7 +325,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             name + ".within",
             Tags.of("le", bound(i)),
             null,
-            "The same, those that took no longer than le seconds",
+            "Cumulative histogram bucket: observations of at most le seconds",
             seen -> durations.apply(seen.metrics()).countWithin(bound));
       }
     }

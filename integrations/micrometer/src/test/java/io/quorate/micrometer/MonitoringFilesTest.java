@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files for Prometheus and Grafana in {@code samples/monitoring}. */
+/** Checks the Prometheus and Grafana files in {@code samples/monitoring}. */
 final class MonitoringFilesTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One whole replica, read through a registry. */
+/** Tests the metrics of a running replica through a Prometheus registry. */
 final class ReplicaMetricsTest {
 
   @TempDir private Path folder;
@@ -67,7 +67,7 @@ final class ReplicaMetricsTest {
     node.takeSnapshot().join();
   }
 
-  /** Later than what was read last. */
+  /** Waits until the cached metrics include all applied commands. */
   private void waitForFreshValues(QuorateNode node) throws InterruptedException {
     long applied = node.status().counters().get("commands_applied");
     while (registry.get("quorate.commands.applied").functionCounter().count() < applied) {
@@ -133,7 +133,10 @@ final class ReplicaMetricsTest {
     assertThat(registry.getMeters()).isEmpty();
   }
 
-  /** {@code docs/metrics.md} has each meter with its unit and meaning, and no other. */
+  /**
+   * Checks that {@code docs/metrics.md} lists exactly the registered meters, units and
+   * descriptions.
+   */
   @Test
   void theTableInTheDocumentsIsComplete() throws Exception {
     try (QuorateNode node = start("s3");

@@ -176,7 +176,8 @@ public final class CommandSpans implements CommandTracer {
   /** Logs only the first failure. An exception from a span processor must not stop the replica. */
   private void warn(RuntimeException e) {
     if (warned.compareAndSet(false, true)) {
-      LOG.warn("a span of a command was lost, later ones may be, too: {}", e.toString());
+      LOG.warn(
+          "failed to record a command span; further failures will not be logged: {}", e.toString());
     }
   }
 }

@@ -50,10 +50,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole groups on Raft, and what an SDK of OpenTelemetry is told of their commands. */
+/** Tests the spans that running Raft groups export to the OpenTelemetry SDK. */
 @Timeout(120)
 final class CommandSpansTest {
-  /** Answers a command with itself, and throws on an empty one. */
+  /** A state machine that echoes each command and throws on an empty one. */
   private static final class Echo extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -106,7 +106,7 @@ final class CommandSpansTest {
     return started;
   }
 
-  /** Returns when all replicas have applied what stands at this index. */
+  /** Waits until all replicas have applied the given index. */
   private void waitForReplicas(long index) {
     for (QuorateNode node : nodes) {
       byte[] unused = node.log().read(COMMAND, ReadConsistency.local(index)).join();
@@ -119,7 +119,7 @@ final class CommandSpansTest {
         .toList();
   }
 
-  /** The caller may have its answer a moment before the span has ended. */
+  /** Waits for submit spans, which may end shortly after the caller receives its response. */
   private List<SpanData> submitted(int count) {
     while (named("quorate.submit").size() < count) {
       Thread.onSpinWait();
@@ -301,7 +301,7 @@ final class CommandSpansTest {
         .containsOnly("n3");
   }
 
-  /** As those of the program may, by mistake. */
+  /** Simulates a faulty application sampler that always throws. */
   private static final class Thrower implements Sampler {
     @Override
     public SamplingResult shouldSample(
@@ -311,7 +311,7 @@ final class CommandSpansTest {
         SpanKind kind,
         Attributes attributes,
         List<LinkData> links) {
-      throw new IllegalStateException("no opinion");
+      throw new IllegalStateException("injected sampler failure");
     }
 
     @Override
