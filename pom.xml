@@ -57,19 +57,19 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Same bytes from the same commit. -->
+    <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The JDK that compiles and tests; Maven itself may run on 17. -->
     <toolchain.jdk.range>[21,)</toolchain.jdk.range>
-    <!-- The profile "compile-server" changes these three. -->
+    <!-- The profile "compile-server" overrides these three properties. -->
     <compile-server.skip>true</compile-server.skip>
     <javac.executable/>
     <toolchain.phase>validate</toolchain.phase>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
-    <!-- The tar file of the quorate command, for machines without sources. -->
+    <!-- Whether to skip the tar archive of the command-line distribution. -->
     <archive.skip>false</archive.skip>
-    <!-- The profile "fast" builds elsewhere, so that unchecked classes never pass for checked ones. -->
+    <!-- The profile "fast" uses another directory, so that normal builds never reuse unchecked classes. -->
     <build.dir>${project.basedir}/target</build.dir>
 
     <!-- Library versions -->
@@ -77,7 +77,7 @@
     <agrona.version>2.4.1</agrona.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- Some later ones lack a sibling artifact on Maven Central. -->
+    <!-- Some later versions lack a required artifact on Maven Central. -->
     <awssdk.version>2.56.0</awssdk.version>
     <bolt.version>1.6.7</bolt.version>
     <chartjs.version>4.5.1</chartjs.version>
@@ -87,7 +87,7 @@
     <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The last whose executables for Linux are on Maven Central; its code runs with any newer gRPC. -->
+    <!-- The last version with Linux executables on Maven Central. Its output works with newer gRPC. -->
     <grpc-generator.version>1.83.1</grpc-generator.version>
     <guava.version>33.8.0-jre</guava.version>
     <guice.version>7.0.0</guice.version>
@@ -112,39 +112,39 @@
     <slf4j.version>2.0.20</slf4j.version>
     <teavm.version>0.15.0</teavm.version>
 
-    <!-- Tests: which tags run, how they log, how much memory they get -->
+    <!-- Test settings: tags, logging and memory -->
     <test.groups/>
     <test.groups.excluded>full,slow,external</test.groups.excluded>
     <test.threads>2</test.threads>
-    <!-- For the last modules, which have the machine to themselves. -->
+    <!-- For the last modules of the build, which run their tests alone. -->
     <test.threads.alone>5</test.threads.alone>
     <test.heap>1g</test.heap>
-    <!-- Most tests are over before the second compiler of the JVM has earned what it takes; those of
-         the profile "slow" are not. -->
+    <!-- Most tests are too short to benefit from the C2 compiler. Those in the profile "slow" are
+         the exception. -->
     <test.jit.level>1</test.jit.level>
     <quorate.test.log>OFF</quorate.test.log>
-    <!-- The language of the machine: another one in some modules, so that nothing depends on it. -->
+    <!-- Some modules test with another locale, to detect locale-dependent code. -->
     <test.language>-Duser.language=en</test.language>
-    <!-- IgnoreUnrecognizedVMOptions lets JDK 21 pass over the flag that only newer JDKs know. -->
+    <!-- IgnoreUnrecognizedVMOptions lets JDK 21 ignore the flag that only newer JDKs support. -->
     <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx${test.heap} ${test.language}</test.jvm.args>
 
-    <!-- Lints that cannot be had, with -Werror for all others.
+    <!-- Disabled lints. All other warnings are errors.
          processing: JUnit, Guice and JMH annotations have no processor that claims them.
          classfile: libraries carry annotations whose own classes are not on the path.
          serial: nothing here is serialised by Java; exceptions are serialisable by inheritance. -->
     <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
     <lint>all,-processing,-classfile,-serial</lint>
     <werror>-Werror</werror>
-    <!-- Error Prone checks that do not fit.
+    <!-- Disabled Error Prone checks.
          ArrayRecordComponent: messages and entries carry bytes and are not compared by them.
          StringSplitter: String.split is fine where its limits are known.
          OperatorPrecedence: shifts and masks in codecs read better without more parentheses.
-         EnumOrdinal: array indexes by ordinal, never stored; stored numbers are fields of their own.
+         EnumOrdinal: ordinals only index arrays; persisted numbers are explicit fields.
          InvalidBlockTag: it rejects the standard tag @hidden on types.
-         NonApiType: TreeMap and ArrayDeque in private signatures say that order matters. -->
+         NonApiType: TreeMap and ArrayDeque in private signatures show that order matters. -->
     <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidBlockTag:OFF -Xep:NonApiType:OFF ${errorprone.off.module}</errorprone.off>
     <errorprone.off.module>-Xep:StringSplitter:OFF</errorprone.off.module>
-    <!-- In tests only: futures are often left alone because the test looks at the other side. -->
+    <!-- Tests often ignore a returned future and check the result elsewhere. -->
     <errorprone.off.tests>-Xep:FutureReturnValueIgnored:OFF -Xep:IntLongMath:OFF -Xep:AddressSelection:OFF</errorprone.off.tests>
 
     <!-- check | apply -->
@@ -299,7 +299,7 @@
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema-validator.version}</version>
         <exclusions>
-          <!-- For schemas in YAML; ours are JSON. -->
+          <!-- Only needed for YAML schemas; ours are JSON. -->
           <exclusion>
             <groupId>com.fasterxml.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
@@ -376,7 +376,7 @@
         <artifactId>chart.js</artifactId>
         <version>${chartjs.version}</version>
         <exclusions>
-          <!-- It is inside of the file that we use. -->
+          <!-- Already bundled in the file that we use. -->
           <exclusion>
             <groupId>*</groupId>
             <artifactId>*</artifactId>
@@ -389,7 +389,7 @@
         <version>${slf4j.version}</version>
       </dependency>
 
-      <!-- Not used by us: pinned because our libraries disagree about them. -->
+      <!-- Transitive dependencies, pinned because our libraries require different versions. -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
@@ -547,9 +547,9 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <!-- As above, without NullAway (tests hand in null on purpose) and without the lint "try"
-                     (a resource may be opened only to be closed). What Error Prone takes for an
-                     error it is here, too; what it only warns of is listed by -Pwarn. -->
+                <!-- Like the main compilation, but without NullAway (tests pass null on purpose) and
+                     the lint "try" (a resource may be opened only to be closed). Error Prone errors
+                     still fail the build; -Pwarn lists its warnings. -->
                 <compilerArgs>
                   <arg>${werror}</arg>
                   <arg>-Xlint:${lint},-try</arg>
@@ -575,7 +575,7 @@
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <!-- Classes run concurrently, because many wait for processes, disks or timeouts. The
-                   methods of a class run one by one, unless it says otherwise. -->
+                   methods of a class run sequentially, unless the class overrides this. -->
               <configurationParameters>
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.default = same_thread
@@ -596,7 +596,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- The last line that works with Maven 3.8; 4 and later want 3.9. -->
+          <!-- The last major version that supports Maven 3.8; version 4 requires 3.9. -->
           <version>3.10.3</version>
           <configuration>
             <protoc>${protobuf.version}</protoc>
@@ -611,8 +611,8 @@
         <artifactId>maven-toolchains-plugin</artifactId>
         <configuration>
           <version>${toolchain.jdk.range}</version>
-          <!-- Even the JDK that runs Maven: without a toolchain, and without JAVA_HOME, each
-               compilation warns that it had to look for javac. -->
+          <!-- Use a toolchain even for the JDK that runs Maven. Otherwise, if JAVA_HOME is not
+               set, each compilation warns that it had to search for javac. -->
           <useJdk>Never</useJdk>
           <comparator>current,lts,env,version,vendor</comparator>
         </configuration>
@@ -657,8 +657,8 @@
           </execution>
           <execution>
             <id>format</id>
-            <!-- After the formatter, which only leaves this file behind: exec would fail with a stack
-                 trace. -->
+            <!-- Fails the build if the formatter wrote this file. Failing in the exec plugin instead
+                 would print a stack trace. -->
             <phase>initialize</phase>
             <inherited>false</inherited>
             <goals>
@@ -667,7 +667,7 @@
             <configuration>
               <rules>
                 <requireFilesDontExist>
-                  <message>Files are not formatted. Repair with: mvn -q -N validate -Dformat=apply</message>
+                  <message>Files are not formatted. Fix them with: mvn -q -N validate -Dformat=apply</message>
                   <files>
                     <file>${project.build.directory}/formatter/bad-files</file>
                   </files>
@@ -810,11 +810,11 @@
       <properties>
         <compile-server.skip>false</compile-server.skip>
         <javac.executable>${root.dir}/build/javac</javac.executable>
-        <!-- After the compiler, which warns if it has both a toolchain and an executable. -->
+        <!-- Runs after the compiler, which warns if it has both a toolchain and an executable. -->
         <toolchain.phase>process-test-classes</toolchain.phase>
       </properties>
     </profile>
-    <!-- Sources and Javadoc beside each jar, as Maven Central wants them. -->
+    <!-- Attaches the source and Javadoc jars that Maven Central requires. -->
     <profile>
       <id>release</id>
       <build>
@@ -862,7 +862,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <!-- Not every public method needs a sentence, but what is written must be right. -->
+              <!-- Javadoc may be missing, but existing Javadoc must be valid. -->
               <doclint>all,-missing</doclint>
               <sourcepath>${project.basedir}/src/main/java:${project.build.directory}/generated-sources/protobuf</sourcepath>
               <!-- The packages that are marked API or SPI. PublishedArtifactsTest checks the list. -->
@@ -933,7 +933,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The page on which the protocols run; TeaVM takes a while to compile it. -->
+    <!-- Builds the browser lab. It is optional because TeaVM compiles slowly. -->
     <profile>
       <id>lab</id>
       <modules>
@@ -986,8 +986,8 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- Lists all warnings at once and goes on: -Werror lets Error Prone stop at the first class with
-         one. Builds into target/warn. -->
+    <!-- Lists all warnings without failing. With -Werror, Error Prone stops at the first class
+         that has one. Builds into target/warn. -->
     <profile>
       <id>warn</id>
       <properties>
@@ -1010,7 +1010,7 @@
         <test.threads.alone>3</test.threads.alone>
       </properties>
     </profile>
-    <!-- The long tests only: hours of seeds, kill -9 loops. -->
+    <!-- Runs only the slow tests: hours of simulation and kill -9 loops. -->
     <profile>
       <id>slow</id>
       <properties>

@@ -14,14 +14,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Checks, or with {@code apply} repairs, the layout of every Java file: google-java-format, imports
- * sorted and none unused, licence header. Run by Maven from the root of the repository, which then
- * fails if a list of bad files was left behind.
- *
- * <p>A file found good is remembered by size and time stamp, so a run without changes reads
- * nothing.
- */
+/** Checks the formatting of every Java file, or fixes it with {@code apply}. Files must follow google-java-format, have sorted imports and no unused ones, and start with the license header. Maven runs this from the repository root, and fails the build if it leaves a list of bad files.
+ * <p>Correct files are cached by size and timestamp, so unchanged files are not read again. */
 final class Format {
   private static final Path CACHE = Path.of("target", "formatter", "good-files");
   private static final Path BAD = Path.of("target", "formatter", "bad-files");
@@ -70,7 +64,7 @@ final class Format {
     }
   }
 
-  /** A file before and after; no text after if it cannot be read as Java. */
+  /** A file's text before and after formatting. {@code after} is null if parsing failed. */
   private record Formatted(Path file, String before, String after) {}
 
   private static Formatted format(Path file, String header) {
@@ -129,7 +123,7 @@ final class Format {
     return Files.size(file) + " " + Files.getLastModifiedTime(file).toMillis();
   }
 
-  /** The first line names the formatter and the header: a change of either forgets everything. */
+  /** Returns the cache's first line. Changing the formatter or the header invalidates the cache. */
   private static String rules(String header) {
     return Formatter.class.getProtectionDomain().getCodeSource().getLocation()
         + " "

@@ -1,12 +1,12 @@
 # Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 #
-# find_jdk: looks for a JDK that can build and run Quorate, in JAVA_HOME, on the PATH, then in the
-# usual folders, without starting a JVM. Sets jdk (its folder) and jdk_version. For bash 3.2 and up.
-# With "packed" set there is nothing to build, and a JRE will do.
+# find_jdk looks for a JDK that can build and run Quorate, without starting a JVM. It searches
+# JAVA_HOME, the PATH and the standard directories, and sets jdk (the directory) and jdk_version.
+# If "packed" is set, nothing needs to be built and a JRE is enough. Requires bash 3.2 or newer.
 
 oldest_jdk=21
 
-# Sets jdk_version to the feature version of the JDK in folder $1, or to 0. No JVM is started.
+# Sets jdk_version to the feature version of the JDK in directory $1, or to 0. No JVM is started.
 read_version() {
   jdk_version=0
   [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 0
@@ -26,14 +26,14 @@ read_version() {
   done < "$1/release"
 }
 
-# Takes the JDK in folder $1 if it is new enough.
+# Selects the JDK in directory $1 if it is new enough.
 take() {
   read_version "$1"
   [ "$jdk_version" -ge "$oldest_jdk" ] || return 1
   jdk=$1
 }
 
-# Sets folders to those in which systems and their tools install JDKs.
+# Lists the directories in which operating systems and version managers install JDKs.
 usual_folders() {
   folders=(/usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* /opt/homebrew/opt/openjdk* \
     /usr/local/opt/openjdk* /Library/Java/JavaVirtualMachines/*/Contents/Home \
@@ -55,7 +55,7 @@ find_jdk() {
     done
     take "$(cd -P "${java%/*}/.." 2>/dev/null && pwd)" && return 0
   fi
-  # The newest of those in the usual folders.
+  # Fall back to the newest JDK in the standard directories.
   local home best= best_version=0
   local folders
   usual_folders

@@ -23,7 +23,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      # The runner has several JDKs: take this one.
+      # The runner has several JDKs, so select one explicitly.
       - run: .ci/run
         env:
           MAVEN_ARGS: -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]

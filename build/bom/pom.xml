@@ -4,14 +4,14 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without a parent: whoever imports this gets our versions, and nothing about other libraries. -->
+  <!-- The BOM has no parent, so that importing it does not pin the versions of other libraries. -->
   <groupId>io.quorate</groupId>
   <artifactId>quorate-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>quorate-bom</name>
-  <description>One version for all artifacts of Quorate.</description>
+  <description>Bill of materials that aligns the versions of all Quorate artifacts.</description>
   <url>https://quorate.io</url>
   <licenses>
     <license>

@@ -1,4 +1,4 @@
-# What somebody should look at, for Prometheus. Names and units are in docs/metrics.md.
+# Prometheus alerting rules for Quorate. Metric names and units are in docs/metrics.md.
 groups:
   - name: quorate
     rules:
@@ -6,26 +6,26 @@ groups:
         expr: up{job="quorate"} == 0
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} does not answer: the group may lose one replica less now"
+          summary: "{{ $labels.instance }} is down. The group's fault tolerance is reduced"
       - alert: QuorateNoLeader
         expr: max by (group) (quorate_role{role="leader"}) == 0
         for: 15s
         annotations:
-          summary: "nobody leads {{ $labels.group }}: no command is taken; see quorate status"
+          summary: "{{ $labels.group }} has no leader and rejects commands. Run quorate status"
       - alert: QuorateUnwell
         expr: quorate_healthy == 0
         for: 1m
         annotations:
-          summary: "{{ $labels.group }}/{{ $labels.node }} cannot do its part; quorate status says why"
+          summary: "{{ $labels.group }}/{{ $labels.node }} is unhealthy. Run quorate status"
       - alert: QuorateLeadersLost
         expr: increase(quorate_elections_total[15m]) > 3
         annotations:
-          summary: "{{ $labels.group }}/{{ $labels.node }} loses its leaders; quorate admin check says why"
+          summary: "{{ $labels.group }}/{{ $labels.node }} sees frequent leader changes. Run quorate admin check"
       - alert: QuorateSlowDisk
         expr: histogram_quantile(0.99, sum by (group, node, le) (rate(quorate_log_sync_time_within_total[5m]))) > 0.05
         for: 5m
         annotations:
-          summary: "the disk of {{ $labels.group }}/{{ $labels.node }} needs more than 50 ms for a sync"
+          summary: "p99 fsync latency of {{ $labels.group }}/{{ $labels.node }} exceeds 50 ms"
       - alert: QuorateBehind
         expr: max by (group) (quorate_log_committed_entries) - on (group) group_right quorate_log_applied_entries > 10000
         for: 5m
@@ -34,12 +34,12 @@ groups:
       - alert: QuorateDamage
         expr: increase(quorate_log_repaired_entries_total[1h]) > 0
         annotations:
-          summary: "{{ $labels.group }}/{{ $labels.node }} mended damaged entries: look at its disk"
+          summary: "{{ $labels.group }}/{{ $labels.node }} repaired corrupt log entries. Check its disk"
       - alert: QuorateDeadEffects
         expr: max by (group) (quorate_effects_dead) > 0
         annotations:
-          summary: "effects of {{ $labels.group }} were given up; see quorate admin effects list"
+          summary: "{{ $labels.group }} has dead-letter effects. Run quorate admin effects list"
       - alert: QuorateEffectsWait
         expr: max by (group) (quorate_effects_oldest_seconds) > 300
         annotations:
-          summary: "an effect of {{ $labels.group }} has waited for {{ $value }} s"
+          summary: "an effect of {{ $labels.group }} has been pending for {{ $value }} s"

@@ -15,13 +15,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A state machine without a group: its test says how time passes, and sees what it asks for. */
+/**
+ * Runs a state machine without replication. The test controls time and inspects timers and effects.
+ */
 public final class Rehearsal {
 
   private final StateMachine machine;
   private final TestContext context = new TestContext();
 
-  /** Begins with a state machine that has applied nothing. */
+  /** Creates a harness for a state machine in its initial state. */
   public Rehearsal(StateMachine machine) {
     this.machine = machine;
   }
@@ -31,7 +33,7 @@ public final class Rehearsal {
     return Json.read(context.apply(machine, Json.write(command)), result);
   }
 
-  /** Asks a question. */
+  /** Runs a query and returns its result. */
   public <T> T query(Object query, Class<T> result) {
     return Json.read(
         machine.query(Json.write(query), new Now(context.index(), context.timeNanos())), result);

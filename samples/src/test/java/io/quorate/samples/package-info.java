@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the samples as a whole. */
+/** Tests of the sample configurations, and shared test utilities. */
 @NullMarked
 package io.quorate.samples;
 

@@ -35,7 +35,7 @@ public final class ConfigRun {
               replicas.startClient("billing", Service.class, "billing"),
               replicas.startClient("search", Service.class, "search"));
       for (Child service : services) {
-        run.say(service.name() + " runs with " + service.line());
+        run.say(service.name() + " started with " + service.line());
       }
       int last = 0;
       do {
@@ -53,7 +53,8 @@ public final class ConfigRun {
           faults.addAll(compare(service, first, last));
         }
         if (faults.isEmpty()) {
-          run.say("set the limits to %s .. %s, the services saw each".formatted(first, last));
+          run.say(
+              "set the limits to %s .. %s; both services saw every change".formatted(first, last));
         }
         replicas.startMissing();
       } while (run.goesOn() && faults.isEmpty());

@@ -30,10 +30,11 @@ public final class CounterMain {
         Session session = node.log().openSession().join()) {
       for (int i = 0; i < 3; i++) {
         Receipt receipt = session.submit(new byte[0]).join();
-        out.println("command " + receipt.index() + " made it " + number(receipt.result()));
+        out.println(
+            "command " + receipt.index() + " set the counter to " + number(receipt.result()));
       }
       byte[] answer = node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join();
-      out.println("it is " + number(answer));
+      out.println("the counter is " + number(answer));
     }
   }
 

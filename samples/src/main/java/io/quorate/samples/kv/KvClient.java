@@ -117,7 +117,7 @@ public final class KvClient implements AutoCloseable {
   private <R extends KvResult> CompletableFuture<R> submit(KvCommand command, Class<R> type) {
     Session own = session;
     if (own == null) {
-      throw new IllegalStateException("this client only reads");
+      throw new IllegalStateException("this client is read-only. Use KvClient.open to write");
     }
     return own.submit(KvCommand.encode(command))
         .thenApply(receipt -> cast(KvResult.decode(receipt.result()), type));

@@ -117,7 +117,7 @@ record KvSnapshot(
     int length = in.readInt();
     byte[] utf8 = in.readNBytes(length);
     if (utf8.length != length) {
-      throw new IOException("the snapshot ends within a text");
+      throw new IOException("the snapshot is truncated in the middle of a string");
     }
     return new String(utf8, StandardCharsets.UTF_8);
   }

@@ -16,7 +16,7 @@ public final class LockReplica {
     QuorateConfig config = QuorateConfig.load(Path.of(arguments[0]), NodeId.of(arguments[1]));
     QuorateNode node = QuorateNode.start(config, new LockService());
     Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
-    System.out.println(node.config().node() + " runs");
+    System.out.println(node.config().node() + " started");
     Thread.currentThread().join(); // the replica runs on its own threads
   }
 }

@@ -44,7 +44,7 @@ public final class LocksRun {
         faults.addAll(
             round(replicas, storage, even ? ben : anna, even ? anna : ben, "text " + round));
       } while (run.goesOn());
-      run.say("late writes: " + round);
+      run.say("stale writes attempted: " + round);
     }
     return faults;
   }
@@ -54,7 +54,7 @@ public final class LocksRun {
     first.tell(LOCK);
     long early = Long.parseLong(first.line());
     first.pause();
-    run.say("%s has the lock with token %s; stopped it".formatted(first.name(), early));
+    run.say("%s acquired the lock with token %s and was paused".formatted(first.name(), early));
     first.tell("late " + text); // read when the process resumes
     if (run.options().chaos()) {
       run.say("killed the leader, " + replicas.killLeader());
@@ -65,17 +65,19 @@ public final class LocksRun {
     second.tell(text);
     String answer = second.line();
     run.say(
-        "%s has the lock with token %s, its write is %s".formatted(second.name(), late, answer));
+        "%s acquired the lock with token %s; write result: %s"
+            .formatted(second.name(), late, answer));
     first.resume();
     String lateAnswer = first.line();
-    run.say("%s goes on, its write is %s".formatted(first.name(), lateAnswer));
+    run.say("%s resumed; write result: %s".formatted(first.name(), lateAnswer));
 
     List<String> faults = new ArrayList<>();
     if (late <= early) {
-      faults.add("token " + late + " came after " + early);
+      faults.add("token " + late + " is not greater than the earlier token " + early);
     }
     if (!answer.equals("written") || !lateAnswer.equals("refused")) {
-      faults.add("the holder's write was " + answer + ", the late one " + lateAnswer);
+      faults.add(
+          "unexpected write results: lock holder " + answer + ", stale holder " + lateAnswer);
     }
     if (!storage.text().equals(text)) {
       faults.add("the storage has \"" + storage.text() + "\", not \"" + text + "\"");

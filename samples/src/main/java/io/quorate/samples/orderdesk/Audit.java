@@ -33,7 +33,7 @@ final class Audit {
       if (order == null) {
         faults.add(id + " was " + state + " and is lost");
       } else if (state == State.ACCEPTED && order.state() == State.EXPIRED) {
-        faults.add(id + " was accepted, and expired all the same");
+        faults.add(id + " expired although it was accepted");
       }
     });
     orders.forEach((id, order) -> {
@@ -50,7 +50,7 @@ final class Audit {
     });
     charges.forEach((id, charged) -> {
       if (!orders.containsKey(id)) {
-        faults.add("nobody ordered " + id + ", and it was charged " + charged);
+        faults.add("unknown order " + id + " was charged " + charged);
       }
     });
     return faults;

@@ -35,7 +35,7 @@ public final class OrderDeskReplica {
             .effects(OrderDesk.PAYMENTS, payments(URI.create(arguments[2])), PATIENT)
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
-    System.out.println(node.config().node() + " runs");
+    System.out.println(node.config().node() + " started");
     Thread.currentThread().join(); // the replica runs on its own threads
   }
 

@@ -63,7 +63,7 @@ public final class OrderDeskRun {
       }
       do {
         int before = told.size();
-        Run.await("there are more orders", () -> told.size() >= before + ORDERS_BETWEEN_KILLS);
+        Run.await("more orders are placed", () -> told.size() >= before + ORDERS_BETWEEN_KILLS);
         if (run.options().chaos()) {
           provider.kill();
           run.say(
@@ -137,7 +137,7 @@ public final class OrderDeskRun {
     long charges = lines.stream().filter(Ledger.Line::charged).count();
     run.say("the group has " + orders.size() + " orders: " + counts);
     run.say(
-        "the provider has charged %s times, and was asked %s times more for the same"
+        "the provider made %s charges and ignored %s duplicate requests"
             .formatted(charges, lines.size() - charges));
     return Audit.faults(told, orders, lines);
   }

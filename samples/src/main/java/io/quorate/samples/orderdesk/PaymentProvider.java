@@ -37,7 +37,7 @@ public final class PaymentProvider {
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/charges", provider::charge);
     server.start();
-    System.out.println("the payment provider runs");
+    System.out.println("payment provider started");
   }
 
   private void charge(HttpExchange exchange) throws IOException {
@@ -45,9 +45,9 @@ public final class PaymentProvider {
     Order order = Json.read(exchange.getRequestBody().readAllBytes(), Order.class);
     int mood = ThreadLocalRandom.current().nextInt(10);
     if (mood == 0) {
-      answer(exchange, 503, "not now");
+      answer(exchange, 503, "service unavailable");
     } else if (order.cents() > MOST_CENTS) {
-      answer(exchange, 402, "too much");
+      answer(exchange, 402, "amount exceeds the limit");
     } else {
       String receipt = ledger.charge(key, order);
       if (mood == 1) {

@@ -71,7 +71,7 @@ final class Diary {
       }
     });
     if (new TreeSet<>(sent.values()).size() < sent.size()) {
-      faults.add("a message that was sent twice is in the queue twice");
+      faults.add("a duplicate message was not deduplicated");
     }
     List<Received> inOrder = new ArrayList<>(received);
     inOrder.sort(
@@ -84,7 +84,7 @@ final class Diary {
       if (before != null && before.message().id() == message.id()) {
         long visible = before.askedNanos() + (long) (visibilityTimeout.toNanos() * RATE);
         if (before.message().receiveCount() == message.receiveCount()) {
-          faults.add(message.body() + " was received twice at a time");
+          faults.add(message.body() + " was delivered twice with the same receive count");
         } else if (one.gotNanos() < visible) {
           long early = (visible - one.gotNanos()) / 1_000_000;
           faults.add(message.body() + " was received again " + early + " ms too early");

@@ -56,7 +56,9 @@ public final class QueueRun {
       }
       do {
         int before = diary.deleted();
-        Run.await("work goes on", () -> diary.deleted() >= before + MESSAGES_BETWEEN_KILLS);
+        Run.await(
+            "more messages are processed",
+            () -> diary.deleted() >= before + MESSAGES_BETWEEN_KILLS);
         if (run.options().chaos()) {
           run.say(
               "%s messages sent, %s done; killed the leader, %s"
@@ -78,7 +80,7 @@ public final class QueueRun {
         }
         List<String> dead = attributes(queue).deadLetters();
         run.say(
-            "%s done, %s dead letters; they were received %s times"
+            "%s done, %s dead letters, %s deliveries in total"
                 .formatted(diary.deleted(), dead.size(), diary.receives()));
         return diary.faults(new TreeSet<>(dead));
       }

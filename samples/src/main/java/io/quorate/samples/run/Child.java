@@ -85,7 +85,7 @@ public final class Child {
     } catch (IOException e) {
       // The process was killed.
     }
-    throw new IllegalStateException(name + " has ended, and said last: " + lastWords());
+    throw new IllegalStateException(name + " exited unexpectedly. Last log lines: " + lastWords());
   }
 
   private String lastWords() {
@@ -135,7 +135,7 @@ public final class Child {
         throw new IllegalStateException("kill " + signal + " " + process.pid() + " failed");
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("there is no command kill", e);
+      throw new UncheckedIOException("cannot run the 'kill' command", e);
     }
   }
 }

@@ -61,7 +61,7 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
           port = number(option, value, 1, HIGHEST_PORT);
           i++;
         }
-        default -> throw new IllegalArgumentException(option + " is no option");
+        default -> throw new IllegalArgumentException(option + " is not a valid option");
       }
     }
     if (seconds == 0) {
@@ -71,7 +71,7 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
     List<String> backends = configured(folder);
     if (!backends.contains(backend)) {
       throw new IllegalArgumentException(
-          "--backend is one of " + String.join(", ", backends) + ", not " + backend);
+          "--backend must be one of " + String.join(", ", backends) + ", not " + backend);
     }
     return options;
   }
@@ -86,7 +86,7 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw new IllegalArgumentException("the sample's folder cannot be read: " + folder, e);
+      throw new IllegalArgumentException("cannot read the sample directory " + folder, e);
     }
   }
 
@@ -100,6 +100,6 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
       // Reported below, like a number that is out of range.
     }
     throw new IllegalArgumentException(
-        option + " wants a number from " + least + " to " + most + ", not " + value);
+        option + " must be a number from " + least + " to " + most + ", not " + value);
   }
 }

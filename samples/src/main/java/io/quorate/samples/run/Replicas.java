@@ -55,7 +55,7 @@ public final class Replicas implements AutoCloseable {
     NodeId leader = replicas.awaitLeader();
     run.begin();
     run.say(
-        "replicas %s run (%s), %s leads"
+        "started replicas %s (%s); the leader is %s"
             .formatted(replicas.processes.keySet(), run.options().backend(), leader));
     return replicas;
   }
@@ -105,7 +105,7 @@ public final class Replicas implements AutoCloseable {
   private NodeId awaitLeader() {
     AtomicReference<@Nullable NodeId> leader = new AtomicReference<>();
     Run.await(
-        "a replica leads",
+        "a leader is elected",
         () -> {
           processes.forEach((node, process) -> {
             if (process.isAlive() && leads(node)) {

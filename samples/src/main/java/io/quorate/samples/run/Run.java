@@ -76,10 +76,10 @@ public final class Run implements AutoCloseable {
       faults = List.of(String.valueOf(e.getMessage()));
     } catch (Exception e) {
       e.printStackTrace(out);
-      faults = List.of("the run broke off");
+      faults = List.of("the run was aborted by an exception");
     }
-    faults.stream().limit(20).forEach(fault -> out.println("WRONG: " + fault));
-    out.println(faults.isEmpty() ? "all is well" : faults.size() + " things are wrong");
+    faults.stream().limit(20).forEach(fault -> out.println("FAILED: " + fault));
+    out.println(faults.isEmpty() ? "all checks passed" : faults.size() + " check(s) failed");
     return faults.isEmpty() ? 0 : 1;
   }
 
@@ -114,7 +114,7 @@ public final class Run implements AutoCloseable {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException("waited in vain until " + what);
+        throw new IllegalStateException("timed out waiting until " + what);
       }
       pause(LOOK_AGAIN);
     }
@@ -139,7 +139,7 @@ public final class Run implements AutoCloseable {
         return socket.getLocalPort();
       } catch (IOException e) {
         if (options.port() > 0) {
-          throw new IOException("somebody else listens at port " + port + " already", e);
+          throw new IOException("port " + port + " is already in use. Pass a different --port", e);
         }
       }
     }

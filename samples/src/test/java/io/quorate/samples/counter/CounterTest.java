@@ -34,8 +34,8 @@ class CounterTest {
             """
                 .formatted(port, folder.resolve("data")));
 
-    assertThat(run(config)).endsWith("it is 3\n");
-    assertThat(run(config)).endsWith("it is 6\n");
+    assertThat(run(config)).endsWith("the counter is 3\n");
+    assertThat(run(config)).endsWith("the counter is 6\n");
   }
 
   private static String run(Path config) {

@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a backend module and the configuration work together. No replica is started. */
+/** Tests how backend modules interact with the configuration. No replica is started. */
 class BackendModuleTest {
   private final ConfigBuilder settings =
       QuorateConfig.builder().set("group", "shop").member("n1", "127.0.0.1:7101");

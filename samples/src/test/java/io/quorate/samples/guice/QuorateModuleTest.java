@@ -84,7 +84,7 @@ class QuorateModuleTest {
   @Retention(RUNTIME)
   @interface Eu {}
 
-  /** Plays three roles, each of which uses something that the module binds. */
+  /** An effect handler, role listener and leader task that depends on the module's bindings. */
   @Singleton
   static final class Worker implements EffectHandler, Consumer<RoleChange>, Lead.Duty {
     final CompletableFuture<Total> readByHandler = new CompletableFuture<>();
@@ -145,7 +145,7 @@ class QuorateModuleTest {
     }
   }
 
-  /** Leaves its result type to the subclass. */
+  /** A generic base class whose result type is bound only in a subclass. */
   abstract static class Stateless<R> implements TypedStateMachine<String, R, String> {
     @Override
     public SnapshotSource capture() {
@@ -156,7 +156,7 @@ class QuorateModuleTest {
     public void restore(InputStream in, int version) {}
   }
 
-  /** Answers a command with its time, and a query with the index. */
+  /** Returns the consensus time for a command and the applied index for a query. */
   static class Time extends Stateless<Total> {
     @Inject
     Time() {}

@@ -47,7 +47,7 @@ class KvStateMachineTest {
   private final List<Change> published = new ArrayList<>();
   private long index;
 
-  /** Through the bytes, as a replica would. */
+  /** Applies a command through its encoded form, as a replica does. */
   private KvResult apply(KvCommand command) {
     TestContext context = new TestContext(++index);
     KvResult result = KvResult.decode(store.apply(KvCommand.encode(command), context));
@@ -239,8 +239,8 @@ class KvStateMachineTest {
   }
 
   /**
-   * Random commands on three stores: one that is never disturbed; one whose snapshots are taken in
-   * the middle and written later, while commands go on; one restored from those.
+   * Applies random commands and compares three stores: a reference, one whose snapshots are written
+   * after further commands, and one restored from those snapshots.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -284,7 +284,9 @@ class KvStateMachineTest {
         List.of(new Put("a", "1"), new Put("a", "x"), new Put("b", "2"), new Put("a", "2"))) {
       other.apply(KvCommand.encode(command), new TestContext(++at));
     }
-    assertThat(other.digest()).as("the same number of changes").isNotEqualTo(store.digest());
+    assertThat(other.digest())
+        .as("digest of a different state at the same revision")
+        .isNotEqualTo(store.digest());
   }
 
   private void applyBoth(KvStateMachine other, RandomGenerator random, int commands) {

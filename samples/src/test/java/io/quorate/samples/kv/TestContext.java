@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** A command's place in a log that is not there. */
+/** A fake {@link ApplyContext} that records published events. */
 record TestContext(long index, List<Event> events) implements ApplyContext {
   TestContext(long index) {
     this(index, new ArrayList<>());

@@ -38,7 +38,7 @@ class LockServiceTest {
     assertThat(second).isGreaterThan(first);
     assertThat(service.apply(new Command.Renew("lock", first, 1000), Long.class)).isZero();
     assertThat(service.apply(new Command.Release("lock", first), Long.class)).isZero();
-    assertThat(acquire()).as("the second holder still has it").isZero();
+    assertThat(acquire()).as("the second holder still has the lock").isZero();
   }
 
   @Test

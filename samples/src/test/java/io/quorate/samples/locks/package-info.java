@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the package with this name. */
+/** Tests of the lock service sample. */
 @NullMarked
 package io.quorate.samples.locks;
 

@@ -30,7 +30,7 @@ class AuditTest {
     assertThat(faults(State.PAID, CHARGED, new Ledger.Line(true, "key2", "o1", 500))).hasSize(1);
     assertThat(faults(State.PAID, new Ledger.Line(true, "key1", "o1", 50))).hasSize(1);
     assertThat(faults(State.DECLINED, CHARGED)).hasSize(1);
-    assertThat(faults(State.EXPIRED)).containsExactly("o1 was accepted, and expired all the same");
+    assertThat(faults(State.EXPIRED)).containsExactly("o1 expired although it was accepted");
     assertThat(faults(State.ACCEPTED)).containsExactly("o1 is still ACCEPTED");
     assertThat(Audit.faults(Map.of("o1", State.RESERVED), Map.of(), List.of()))
         .containsExactly("o1 was RESERVED and is lost");

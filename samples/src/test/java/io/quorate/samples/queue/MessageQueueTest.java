@@ -45,7 +45,7 @@ class MessageQueueTest {
     queue.pass(Duration.ofMillis(1));
     Message second = receive()[0];
     assertThat(second.receiveCount()).isEqualTo(2);
-    assertThat(delete(first)).as("with a receipt that is void").isFalse();
+    assertThat(delete(first)).as("delete with an expired receipt").isFalse();
     assertThat(delete(second)).isTrue();
     assertThat(attributes().messages()).isZero();
     assertThat(queue.timers()).isEmpty();
@@ -64,7 +64,9 @@ class MessageQueueTest {
     assertThat(queue.apply(back, Boolean.class)).isTrue();
     queue.pass(Duration.ZERO);
     assertThat(bodies()).containsExactly("a");
-    assertThat(queue.apply(more, Boolean.class)).as("with a receipt that is void").isFalse();
+    assertThat(queue.apply(more, Boolean.class))
+        .as("visibility change with an expired receipt")
+        .isFalse();
   }
 
   @Test

@@ -34,11 +34,11 @@ class OptionsTest {
       delimiter = '|',
       textBlock =
           """
-          --caos          | --caos is no option
-          --backend zab   | --backend is one of paxos, raft, s3, vsr, not zab
-          --backend       | --backend is one of paxos, raft, s3, vsr, not nothing
-          --seconds 0     | --seconds wants a number from 1 to 1000000, not 0
-          --port http     | --port wants a number from 1 to 65000, not http
+          --caos          | --caos is not a valid option
+          --backend zab   | --backend must be one of paxos, raft, s3, vsr, not zab
+          --backend       | --backend must be one of paxos, raft, s3, vsr, not nothing
+          --seconds 0     | --seconds must be a number from 1 to 1000000, not 0
+          --port http     | --port must be a number from 1 to 65000, not http
           """)
   void nonsenseIsNamed(String typed, String sentence) {
     assertThatThrownBy(() -> parse(typed)).hasMessage(sentence);

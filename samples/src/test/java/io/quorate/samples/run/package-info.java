@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the package with this name. */
+/** Tests of the harness that runs the samples. */
 @NullMarked
 package io.quorate.samples.run;
 

@@ -21,18 +21,18 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code docs/configuration.md} has each key that the code reads, once and with its default. */
+/** Checks that {@code docs/configuration.md} lists every setting exactly once, with its default. */
 class ConfigurationPageTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
-  /** Key, unit, default. */
+  /** Matches a table row, and captures its key, unit and default. */
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| `([a-z0-9.-]+)` \\| ([^|]+) \\| ([^|]+) \\| [^|]+ \\|$");
 
   private static final Pattern VALUE = Pattern.compile("`([^`]+)`");
   private static final Pattern UNSET = Pattern.compile("(?m)^ *# not set: (.+)$");
 
-  /** What has no default, and each section that is read only when it is there. */
+  /** A configuration with the required settings and all optional sections. */
   private static final String LEAST =
       """
       quorate {
@@ -58,14 +58,16 @@ class ConfigurationPageTest {
     assertThat(written()).isEqualTo(read);
   }
 
-  /** Keys of the page; those that are required or have no value with an empty text. */
+  /**
+   * Returns the documented defaults by key. A setting without a default maps to an empty string.
+   */
   private static SortedMap<String, String> written() throws IOException {
     SortedMap<String, String> written = new TreeMap<>();
     String page = Files.readString(ROOT.resolve("docs/configuration.md"));
     for (MatchResult row : ROW.matcher(page).results().toList()) {
       Matcher value = VALUE.matcher(row.group(3));
       String before = written.put(row.group(1), value.matches() ? value.group(1) : "");
-      assertThat(before).as("an earlier row for " + row.group(1)).isNull();
+      assertThat(before).as("duplicate row for " + row.group(1)).isNull();
       if (!value.matches()) {
         assertThat(row.group(3)).as(row.group(1)).isIn("none", "required");
       }
@@ -91,7 +93,7 @@ class ConfigurationPageTest {
     }
     read.remove("members.n1");
     read.put("members", "");
-    read.put("access.tokens", ""); // names of the user's below it, as with members
+    read.put("access.tokens", ""); // has user-defined keys, like members
     return read;
   }
 }

@@ -29,17 +29,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * What the documents tell their readers to type exists, and so do the files that they link to, the
- * tests that they name, and the rules that code cites.
+ * Checks that the commands, links, tests and protocol rules mentioned in the documentation exist.
  */
 class DocumentsTest {
-  /** File, and place in it; either may be missing. */
+  /** Matches a Markdown link, and captures its file and anchor. Both are optional. */
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)]+))?\\)");
 
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
-  /** This is the quick check; {@code DocumentedCommandsTest} runs the commands. */
+  /** Only parses the commands. {@code DocumentedCommandsTest} runs them. */
   @Test
   void everyCommandIsUnderstood() {
     List<DocumentedCommand> commands =
@@ -93,7 +92,7 @@ class DocumentsTest {
     assertThat(links).as("links in the documents").isGreaterThan(5);
   }
 
-  /** Headings as GitHub makes anchors of them. */
+  /** Returns the anchors that GitHub generates for a document's headings. */
   private static List<String> anchors(Path document) throws IOException {
     return HEADING
         .matcher(Files.readString(document))
@@ -112,17 +111,17 @@ class DocumentsTest {
     assertThat(rules)
         .hasSizeGreaterThan(5)
         .allSatisfy((rule, text) -> assertThat(ProtocolRules.namesTests(text)).as(rule).isTrue());
-    assertThat(code.missingTests(page)).as("tests that are not there").isEmpty();
+    assertThat(code.missingTests(page)).as("documented tests that do not exist").isEmpty();
 
     String module = "backend-" + protocol + "/src/";
     Map<String, String> unknown = code.citedIn(module);
     unknown.keySet().removeAll(rules.keySet());
-    assertThat(unknown).as("cited, but no heading of the page").isEmpty();
+    assertThat(unknown).as("rules cited in code but not documented").isEmpty();
     assertThat(rules.keySet()).containsAll(code.leftOutByModel(protocol));
     Set<String> uncited = new TreeSet<>(rules.keySet());
     uncited.removeAll(code.citedIn(module + "main/").keySet());
     uncited.removeAll(code.citedIn("core/src/main/").keySet());
-    assertThat(uncited).as("cited by no code that ships").isEmpty();
+    assertThat(uncited).as("documented rules not cited in production code").isEmpty();
   }
 
   @Test
@@ -135,7 +134,7 @@ class DocumentsTest {
     assertThat(unknown).isEmpty();
   }
 
-  /** Each piece of code in the guide stands, line by line, in the file that is linked before it. */
+  /** Checks that each code snippet appears verbatim in the source file linked above it. */
   @ParameterizedTest
   @ValueSource(strings = {"docs/write-a-backend.md", "docs/guice.md"})
   void everyPieceOfTheGuideIsFromTheCode(String page) throws IOException {
@@ -152,7 +151,7 @@ class DocumentsTest {
     assertThat(pieces).isGreaterThan(8);
   }
 
-  /** The program of the page, compiled and run as the page says. */
+  /** Compiles and runs the example program in {@code docs/effects.md}. */
   @Test
   @Tag("full")
   void theServiceWithATimerAndAnEffectWorks(@TempDir Path folder)

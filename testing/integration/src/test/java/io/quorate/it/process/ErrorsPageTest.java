@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The messages that {@code docs/errors.md} explains are those of the product. */
+/** Checks that every message in {@code docs/errors.md} exists in the source code. */
 class ErrorsPageTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final Pattern MESSAGES = Pattern.compile("(?m)^\\| (`.*?) \\| ");
@@ -44,7 +44,7 @@ class ErrorsPageTest {
     assertThat(messages).isGreaterThan(40);
   }
 
-  /** The code may put a sentence together from several texts. */
+  /** Returns true if the text can be concatenated from parts of the given string literals. */
   private static boolean isMadeOf(String text, String literals) {
     int from = 0;
     while (from < text.length()) {

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The rules of the protocols, in their pages and in the code. A rule is a heading of the third
- * level, with its reason and its tests below; code cites it by {@code Rule:} and the name, which
- * ends at the next full stop, colon or bracket.
+ * Finds protocol rules in the documentation and in the code. A rule is documented as a third-level
+ * heading, followed by its reason and tests. Code cites it with {@code Rule:} and its name, which
+ * ends at the next punctuation mark.
  */
 final class ProtocolRules {
   private static final Pattern RULE =
@@ -35,7 +35,7 @@ final class ProtocolRules {
   private final Path root;
   private final Map<String, String> sources = new TreeMap<>();
 
-  /** Reads all Java files below a root. */
+  /** Loads all Java sources in the repository. */
   ProtocolRules(Path root) throws IOException {
     this.root = root;
     for (Path module : SourceTree.modules()) {
@@ -50,19 +50,19 @@ final class ProtocolRules {
     }
   }
 
-  /** The page of a protocol. */
+  /** Returns the Markdown text of a protocol's documentation page. */
   String page(String protocol) throws IOException {
     return Files.readString(root.resolve("docs/protocol/" + protocol + ".md"));
   }
 
-  /** What is below the heading of each rule of a page. */
+  /** Returns the description of each rule on a page, keyed by rule name. */
   static Map<String, String> rules(String page) {
     Map<String, String> rules = new LinkedHashMap<>();
     RULE.matcher(page).results().forEach(rule -> rules.put(rule.group(1), rule.group(2)));
     return rules;
   }
 
-  /** Which rules the files of a folder cite, each with one of these files. */
+  /** Maps each rule cited under a directory to one file that cites it. */
   Map<String, String> citedIn(String folder) {
     Map<String, String> cited = new TreeMap<>();
     sources.forEach((name, source) -> {
@@ -76,8 +76,8 @@ final class ProtocolRules {
   }
 
   /**
-   * Which rules the model of a protocol can leave out; sections of papers have a bracket. None if
-   * the protocol has no model.
+   * Returns the rules that a protocol's TLA+ model can disable, or none if it has no model. Names
+   * with parentheses refer to sections of a paper and are skipped.
    */
   Set<String> leftOutByModel(String protocol) throws IOException {
     String name = protocol.substring(0, 1).toUpperCase(Locale.ROOT) + protocol.substring(1);
@@ -86,12 +86,12 @@ final class ProtocolRules {
     return LEFT_OUT.matcher(model).results().map(rule -> rule.group(1)).collect(toSet());
   }
 
-  /** Whether a text names tests, each in code type: a class, or a class and its method. */
+  /** Returns true if the text mentions a test class or method in backticks. */
   static boolean namesTests(String text) {
     return TEST.matcher(text).find();
   }
 
-  /** Those that it names and that do not exist. */
+  /** Returns the tests that the text mentions but that do not exist. */
   List<String> missingTests(String text) {
     return TEST.matcher(text)
         .results()
@@ -100,7 +100,7 @@ final class ProtocolRules {
         .toList();
   }
 
-  /** Tests that several backends share are methods of a contract. */
+  /** Returns true if the test exists. Its method may be inherited from a shared contract test. */
   private boolean exists(String test, String method) {
     String file = "/" + test + ".java";
     return sources.keySet().stream().anyMatch(name -> name.endsWith(file))

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the samples' documents name exists. */
+/** Checks that the files and scripts mentioned in the sample READMEs exist. */
 class SampleDocumentsTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]+)");

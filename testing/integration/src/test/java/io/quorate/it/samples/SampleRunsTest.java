@@ -82,7 +82,7 @@ class SampleRunsTest {
       process.destroy(); // its hook ends what it started
     }
     assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    assertThat(output).content().endsWith("all is well\n");
+    assertThat(output).content().endsWith("all checks passed\n");
     assertThat(temporary).isEmptyDirectory();
   }
 }
