@@ -12,7 +12,7 @@
 
   <artifactId>quorate-api</artifactId>
   <name>quorate-api</name>
-  <description>What users compile against.</description>
+  <description>The public API for applications and state machines.</description>
 
   <properties>
     <module.name>io.quorate.api</module.name>

@@ -68,7 +68,7 @@ public interface ReplicatedLog extends AutoCloseable {
    *     different epoch, in which case the command is never applied
    */
   default CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
-    throw new UnsupportedOperationException("this log knows nothing of epochs");
+    throw new UnsupportedOperationException("this log does not support submitAs()");
   }
 
   /**
@@ -85,7 +85,7 @@ public interface ReplicatedLog extends AutoCloseable {
    * @throws IllegalArgumentException if the ticket is invalid or corrupt
    */
   default CompletableFuture<Receipt> repeat(byte[] ticket) {
-    throw new UnsupportedOperationException("this log takes no tickets");
+    throw new UnsupportedOperationException("this log does not support repeat()");
   }
 
   /** Runs a read-only query on the state machine. */
@@ -118,7 +118,7 @@ public interface ReplicatedLog extends AutoCloseable {
    * pass {@code event.index(), event.ordinal() + 1}.
    */
   default Watch watch(long fromIndex, int fromOrdinal) {
-    throw new UnsupportedOperationException("this log cannot be watched");
+    throw new UnsupportedOperationException("this log does not support watch()");
   }
 
   /**

@@ -71,7 +71,7 @@ public interface Session extends AutoCloseable {
    *     not sent and the exception propagates to the caller
    */
   default CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep) {
-    throw new UnsupportedOperationException("this session gives no tickets");
+    throw new UnsupportedOperationException("this session does not support submitRepeatable()");
   }
 
   /**

@@ -58,7 +58,7 @@ class SessionSettingsTest {
       assertThat(put.code()).isEqualTo(1);
       assertThat(put.err())
           .isEqualTo(
-              "quorate: the group holds 1 sessions, as many as sessions.max allows: close some,"
+              "quorate: the group has reached its limit of 1 sessions. Close some,"
                   + " let them expire, or raise sessions.max on all nodes"
                   + " (it was surely not applied)\n");
       assertThatThrownBy(() -> node.log().openSession().get(30, TimeUnit.SECONDS))

@@ -36,7 +36,7 @@ public class CborMapper<T> {
       value = format.readOrNull(in);
       in.end();
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("no " + type + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException("cannot decode " + type + ": " + e.getMessage(), e);
     }
     return (T) value;
   }

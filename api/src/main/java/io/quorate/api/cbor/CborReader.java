@@ -57,8 +57,7 @@ final class CborReader {
 
   void enter() {
     if (++depth > DEPTH_MAX) {
-      throw new IllegalArgumentException(
-          "values lie within others more than " + DEPTH_MAX + " deep");
+      throw new IllegalArgumentException("nesting depth exceeds the limit of " + DEPTH_MAX);
     }
   }
 
@@ -68,7 +67,7 @@ final class CborReader {
 
   void end() {
     if (at < bytes.length) {
-      throw new IllegalArgumentException((bytes.length - at) + " bytes too many");
+      throw new IllegalArgumentException("found " + (bytes.length - at) + " trailing bytes");
     }
   }
 
@@ -103,7 +102,7 @@ final class CborReader {
     String text = new String(bytes, at, length, StandardCharsets.UTF_8);
     byte[] again = text.getBytes(StandardCharsets.UTF_8);
     if (!Arrays.equals(again, 0, again.length, bytes, at, at + length)) {
-      throw new IllegalArgumentException("the text is not in UTF-8");
+      throw new IllegalArgumentException("the text is not valid UTF-8");
     }
     at += length;
     return text;
@@ -141,8 +140,7 @@ final class CborReader {
     if (major == SIMPLE && info == HALF) {
       return Float.float16ToFloat((short) argument);
     }
-    throw unexpected(
-        wide ? "a floating-point number" : "a floating-point number of 32 bits", major);
+    throw unexpected(wide ? "a floating-point number" : "a 32-bit floating-point number", major);
   }
 
   /** Skips trailing components unknown to this version of the record, or throws if strict. */
@@ -152,9 +150,9 @@ final class CborReader {
           record
               + " has "
               + (known + count)
-              + " components there and "
+              + " encoded components, expected at most "
               + known
-              + " here: a later version wrote it");
+              + ". It was written by a later version");
     }
     for (int i = 0; i < count; i++) {
       skip();
@@ -193,9 +191,9 @@ final class CborReader {
           KINDS[major]
               + " of length "
               + Long.toUnsignedString(argument)
-              + " where "
+              + " exceeds the remaining "
               + left
-              + " bytes are left");
+              + " bytes");
     }
     return (int) argument;
   }
@@ -211,20 +209,20 @@ final class CborReader {
         argument = argument << 8 | next();
       }
     } else {
-      throw new IllegalArgumentException("a value without a length");
+      throw new IllegalArgumentException("indefinite-length values are not supported");
     }
     return first >> 5;
   }
 
   private int next() {
     if (at == bytes.length) {
-      throw new IllegalArgumentException("the bytes end too early");
+      throw new IllegalArgumentException("unexpected end of input");
     }
     return bytes[at++] & 0xff;
   }
 
   private IllegalArgumentException unexpected(String expected, int found) {
     String what = found == SIMPLE && info == NULL ? "null" : KINDS[found];
-    return new IllegalArgumentException(what + " where " + expected + " belongs");
+    return new IllegalArgumentException("expected " + expected + ", found " + what);
   }
 }

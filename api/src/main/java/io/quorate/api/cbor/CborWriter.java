@@ -41,8 +41,7 @@ final class CborWriter {
 
   void enter() {
     if (++depth > DEPTH_MAX) {
-      throw new IllegalArgumentException(
-          "values lie within others more than " + DEPTH_MAX + " deep");
+      throw new IllegalArgumentException("nesting depth exceeds the limit of " + DEPTH_MAX);
     }
   }
 
@@ -66,7 +65,7 @@ final class CborWriter {
   void text(String value) {
     byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
     if (!new String(utf8, StandardCharsets.UTF_8).equals(value)) {
-      throw new IllegalArgumentException("the text has half a character (a lone surrogate)");
+      throw new IllegalArgumentException("the text contains an unpaired surrogate");
     }
     head(TEXT, utf8.length);
     raw(utf8);

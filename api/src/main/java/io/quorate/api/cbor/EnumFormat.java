@@ -26,7 +26,10 @@ final class EnumFormat extends Format {
     Object constant = constants.get(name);
     if (constant == null) {
       throw new IllegalArgumentException(
-          "\"" + name + "\" is none of " + String.join(", ", constants.keySet()));
+          "unknown enum constant \""
+              + name
+              + "\"; expected one of "
+              + String.join(", ", constants.keySet()));
     }
     return constant;
   }

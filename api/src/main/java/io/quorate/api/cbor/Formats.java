@@ -51,12 +51,13 @@ final class Formats {
     if (type.equals(Map.class)) {
       return new MapFormat(argument(use, 0), argument(use, 1));
     }
-    throw new IllegalArgumentException("there is no format for " + use + ": " + CHOICE);
+    throw new IllegalArgumentException("unsupported type " + use + "; " + CHOICE);
   }
 
   private Format argument(TypeUse use, int which) {
     if (use.arguments().isEmpty()) {
-      throw new IllegalArgumentException("nothing says what the " + use + " consists of");
+      throw new IllegalArgumentException(
+          "raw type " + use + " is not supported. Add its type arguments");
     }
     return of(use.arguments().get(which));
   }

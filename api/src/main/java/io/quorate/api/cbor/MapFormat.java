@@ -37,7 +37,7 @@ final class MapFormat extends Format {
     for (int i = 0; i < count; i++) {
       Object eachKey = key.readOrNull(in);
       if (map.containsKey(eachKey)) {
-        throw new IllegalArgumentException("a key of the map is there twice");
+        throw new IllegalArgumentException("duplicate map key");
       }
       map.put(eachKey, value.readOrNull(in));
     }

@@ -11,8 +11,7 @@ final class OptionalFormat extends Format {
 
   OptionalFormat(Format value) {
     if (value instanceof OptionalFormat) {
-      throw new IllegalArgumentException(
-          "an Optional of an Optional cannot be told from an empty one");
+      throw new IllegalArgumentException("nested Optional types are not supported");
     }
     this.value = value;
   }
@@ -25,7 +24,7 @@ final class OptionalFormat extends Format {
   @Override
   void writeOrNull(CborWriter out, @Nullable Object optional) {
     if (optional == null) {
-      throw new IllegalArgumentException("an Optional must not be null, but may be empty");
+      throw new IllegalArgumentException("an Optional must not be null. Use Optional.empty()");
     }
     write(out, optional);
   }

@@ -47,7 +47,7 @@ final class RecordFormat extends Format {
               .asSpreader(Object[].class, components.length)
               .asType(MethodType.methodType(Object.class, Object[].class));
     } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException(type + " cannot be made: " + e, e);
+      throw new IllegalArgumentException("cannot access the constructor of " + type + ": " + e, e);
     }
   }
 
@@ -57,7 +57,7 @@ final class RecordFormat extends Format {
     try {
       return LOOKUP.unreflect(method).asType(MethodType.methodType(Object.class, Object.class));
     } catch (IllegalAccessException e) {
-      throw new IllegalArgumentException("it cannot be read: " + e, e);
+      throw new IllegalArgumentException("cannot access the record component: " + e, e);
     }
   }
 
@@ -67,7 +67,7 @@ final class RecordFormat extends Format {
     } catch (InaccessibleObjectException e) {
       throw new IllegalArgumentException(
           type.getName()
-              + " is in a module that keeps it closed: add \"opens "
+              + " is not open to reflection. Add \"opens "
               + type.getPackageName()
               + ";\" to its module-info.java",
           e);

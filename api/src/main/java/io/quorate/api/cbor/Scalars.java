@@ -44,7 +44,7 @@ final class Scalars {
         Void.class,
         (out, value) -> {},
         in -> {
-          throw new IllegalArgumentException("a value where null belongs");
+          throw new IllegalArgumentException("expected null, found a value");
         });
     scalar(BigDecimal.class, Scalars::write, Scalars::decimal);
     scalar(UUID.class, Scalars::write, Scalars::uuid);
@@ -157,7 +157,7 @@ final class Scalars {
 
   private static BigInteger bigInteger(byte[] bytes) {
     if (bytes.length == 0) {
-      throw new IllegalArgumentException("a number of no bytes");
+      throw new IllegalArgumentException("an encoded BigInteger must not be empty");
     }
     return new BigInteger(bytes);
   }
@@ -173,7 +173,7 @@ final class Scalars {
   private static UUID uuid(CborReader in) {
     byte[] bytes = in.bytes();
     if (bytes.length != 16) {
-      throw new IllegalArgumentException("a UUID of " + bytes.length + " bytes, not 16");
+      throw new IllegalArgumentException("UUID has " + bytes.length + " bytes, expected 16");
     }
     ByteBuffer halves = ByteBuffer.wrap(bytes);
     return new UUID(halves.getLong(), halves.getLong());
@@ -182,7 +182,8 @@ final class Scalars {
   private static void pair(CborReader in) {
     int count = in.list();
     if (count != 2) {
-      throw new IllegalArgumentException("a list of " + count + " where two numbers belong");
+      throw new IllegalArgumentException(
+          "expected a list of 2 numbers, found " + count + " elements");
     }
   }
 }

@@ -31,7 +31,7 @@ final class SealedFormat extends Format {
   void write(CborWriter out, Object value) {
     Kind kind = byClass.get(value.getClass());
     if (kind == null) {
-      throw new IllegalArgumentException(value.getClass() + " is no subtype of " + type);
+      throw new IllegalArgumentException(value.getClass() + " is not a subtype of " + type);
     }
     kind.format.write(out, kind.name, value);
   }
@@ -46,7 +46,10 @@ final class SealedFormat extends Format {
     Kind kind = byName.get(name);
     if (kind == null) {
       throw new IllegalArgumentException(
-          "\"" + name + "\" is not among its subtypes " + String.join(", ", byName.keySet()));
+          "unknown subtype \""
+              + name
+              + "\"; expected one of "
+              + String.join(", ", byName.keySet()));
     }
     return kind.format.read(in, count - 1);
   }

@@ -32,7 +32,7 @@ final class SetFormat extends Format {
     Set<@Nullable Object> set = new LinkedHashSet<>(CborReader.capacity(count));
     for (int i = 0; i < count; i++) {
       if (!set.add(element.readOrNull(in))) {
-        throw new IllegalArgumentException("an element of the set is there twice");
+        throw new IllegalArgumentException("duplicate set element");
       }
     }
     in.leave();

@@ -18,8 +18,7 @@ final class SortedItems {
 
   void add(Consumer<CborWriter> key, Consumer<CborWriter> value) {
     if (sorted.put(encoded(key), encoded(value)) != null) {
-      throw new IllegalArgumentException(
-          "two elements of a set, or keys of a map, are written alike");
+      throw new IllegalArgumentException("two set elements or map keys have the same encoding");
     }
   }
 

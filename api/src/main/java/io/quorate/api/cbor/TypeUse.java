@@ -39,7 +39,7 @@ public record TypeUse(Class<?> type, List<TypeUse> arguments) {
       }
       case WildcardType wildcard -> of(wildcard.getUpperBounds()[0], known);
       case TypeVariable<?> variable -> known.getOrDefault(variable, ANYTHING);
-      default -> throw new IllegalArgumentException("there is no format for " + type);
+      default -> throw new IllegalArgumentException("unsupported type " + type);
     };
   }
 

@@ -66,12 +66,12 @@ public interface ApplyContext {
    * @throws IllegalStateException if the group already has one million timers
    */
   default void schedule(String name, Instant due, byte[] command) {
-    throw new UnsupportedOperationException("this context keeps no timers");
+    throw new UnsupportedOperationException("this context does not support timers");
   }
 
   /** Cancels a timer. Returns false if it does not exist or has already fired. */
   default boolean cancel(String name) {
-    throw new UnsupportedOperationException("this context keeps no timers");
+    throw new UnsupportedOperationException("this context does not support timers");
   }
 
   /**
@@ -83,7 +83,7 @@ public interface ApplyContext {
    * @throws IllegalArgumentException if the payload is too large
    */
   default void publish(byte[] event) {
-    throw new UnsupportedOperationException("this context publishes no events");
+    throw new UnsupportedOperationException("this context does not support events");
   }
 
   /**
@@ -93,6 +93,6 @@ public interface ApplyContext {
    * @throws IllegalStateException if one million effects are already pending
    */
   default void emit(Effect effect) {
-    throw new UnsupportedOperationException("this context takes no effects");
+    throw new UnsupportedOperationException("this context does not support effects");
   }
 }

@@ -101,7 +101,7 @@ public interface StateMachine {
    * <p>Implement either this method or {@link #query(byte[], QueryContext)}.
    */
   default byte[] query(byte[] query) {
-    throw new UnsupportedOperationException(name() + " answers no queries");
+    throw new UnsupportedOperationException(name() + " does not support queries");
   }
 
   /** Like {@link #query(byte[])}, for queries that depend on the time, index or version. */

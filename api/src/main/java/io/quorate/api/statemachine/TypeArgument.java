@@ -72,7 +72,7 @@ final class TypeArgument extends ClassValue<Codec<?>> {
     try {
       TypeUse use = TypeUse.of(machine).as(TypedStateMachine.class);
       if (use == null || use.arguments().isEmpty()) {
-        throw new IllegalArgumentException("it names no types");
+        throw new IllegalArgumentException("the class has no type arguments");
       }
       return new CborCodec<>(use.arguments().get(place), lenient);
     } catch (IllegalArgumentException e) {
@@ -80,7 +80,7 @@ final class TypeArgument extends ClassValue<Codec<?>> {
           machine.getName()
               + " must implement "
               + method
-              + "(), since their type has no codec: "
+              + "(), because no default codec is available: "
               + e.getMessage(),
           e);
     }

@@ -46,7 +46,7 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
    * <p>Implement either this method or {@link #queryTyped(Object, QueryContext)}.
    */
   default R queryTyped(Q query) {
-    throw new UnsupportedOperationException(name() + " answers no queries");
+    throw new UnsupportedOperationException(name() + " does not support queries");
   }
 
   /** Like {@link #queryTyped(Object)}, for queries that depend on the time, index or version. */

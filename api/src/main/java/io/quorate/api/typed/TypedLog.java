@@ -132,7 +132,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
     try {
       return results.decode(answer);
     } catch (RuntimeException e) {
-      throw new ReadRefused("the answer cannot be decoded: " + e.getMessage());
+      throw new ReadRefused("cannot decode the query result: " + e.getMessage());
     }
   }
 

@@ -29,7 +29,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Codecs that are made of types. What the golden bytes say is in logs and snapshots of users. */
+/**
+ * Tests derived codecs. The golden bytes pin a format that is stored in users' logs and snapshots.
+ */
 class CodecTest {
 
   sealed interface Command permits Open, Transfer, Administrative {}
@@ -137,9 +139,7 @@ class CodecTest {
     return HexFormat.of().parseHex(hex.replace(" ", ""));
   }
 
-  /**
-   * An example of each rule in docs/library.md; a change here would leave users' data unreadable.
-   */
+  /** Covers each encoding rule in docs/library.md. A change would make users' data unreadable. */
   @Test
   void theFormatStaysAsItIs() {
     Codec<Command> commands = Codec.of(Command.class);
@@ -224,14 +224,15 @@ class CodecTest {
     Codec<After> after = Codec.of(After.class);
     assertThat(after.decode(before.encode(new Before("n"))))
         .isEqualTo(new After("n", 0, null, List.of()));
-    // As long as nobody uses it, older versions read the same bytes as ever.
+    // While the new components have default values, older versions can still decode the record.
     assertThat(before.decode(after.encode(new After("n", 0, null, List.of()))))
         .isEqualTo(new Before("n"));
     byte[] used = after.encode(new After("n", 7, "l", List.of("t", "u")));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> before.decode(used))
         .withMessage(
-            "no Before: Before has 4 components there and 1 here: a later version wrote it");
+            "cannot decode Before: Before has 4 encoded components, expected at most 1."
+                + " It was written by a later version");
     assertThat(Codec.lenient(Before.class).decode(used)).isEqualTo(new Before("n"));
   }
 
@@ -243,51 +244,62 @@ class CodecTest {
     assertThat(before.decode(rest)).isEqualTo(new Before("n"));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> before.decode(bytes("82616e" + "81".repeat(100_000) + "00")))
-        .withMessageContaining("more than 200 deep");
+        .withMessageContaining("nesting depth exceeds the limit of 200");
   }
 
   @Test
   void aTypeWithoutAFormatIsRefusedAtOnce() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Meeting.class))
-        .withMessageStartingWith("Meeting.times: there is no format for ZonedDateTime: components");
+        .withMessageStartingWith("Meeting.times: unsupported type ZonedDateTime; components");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Raw.class))
-        .withMessage("Raw.list: nothing says what the List consists of");
+        .withMessage("Raw.list: raw type List is not supported. Add its type arguments");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Page.class))
-        .withMessageStartingWith("Page.items: there is no format for Object: components");
+        .withMessageStartingWith("Page.items: unsupported type Object; components");
   }
 
   @Test
   void bytesOfSomethingElseAreRefusedInOneSentence() {
-    refused("", "no Open: the bytes end too early");
-    refused("a0", "no Open: a map where a list belongs");
-    refused("8162", "no Open: Open.account: text of length 2 where 0 bytes are left");
+    refused("", "cannot decode Open: unexpected end of input");
+    refused("a0", "cannot decode Open: expected a list, found a map");
     refused(
-        "827affffffff", "no Open: Open.account: text of length 4294967295 where 0 bytes are left");
+        "8162",
+        "cannot decode Open: Open.account: text of length 2 exceeds the remaining 0" + " bytes");
+    refused(
+        "827affffffff",
+        "cannot decode Open: Open.account: text of length 4294967295 exceeds the "
+            + "remaining 0 bytes");
     refused(
         "9bffffffffffffffff",
-        "no Open: a list of length 18446744073709551615 where 0 bytes are left");
-    refused("8161ff", "no Open: Open.account: the text is not in UTF-8");
-    refused("8201", "no Open: a list of length 2 where 1 bytes are left");
-    refused("820101", "no Open: Open.account: a number where text belongs");
-    refused("82616163555344", "no Open: Open.currency: \"USD\" is none of CHF, EUR");
-    refused("8161 6100", "no Open: 1 bytes too many");
-    refused("9f6161ff", "no Open: a value without a length");
+        "cannot decode Open: a list of length 18446744073709551615 exceeds the "
+            + "remaining 0 bytes");
+    refused("8161ff", "cannot decode Open: Open.account: the text is not valid UTF-8");
+    refused("8201", "cannot decode Open: a list of length 2 exceeds the remaining 1 bytes");
+    refused("820101", "cannot decode Open: Open.account: expected text, found a number");
+    refused(
+        "82616163555344",
+        "cannot decode Open: Open.currency: unknown enum constant \"USD\"; expected "
+            + "one of CHF, EUR");
+    refused("8161 6100", "cannot decode Open: found 1 trailing bytes");
+    refused("9f6161ff", "cannot decode Open: indefinite-length values are not supported");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Command.class).decode(bytes("81644c6f636b")))
-        .withMessage("no Command: \"Lock\" is not among its subtypes Close, Open, Transfer");
+        .withMessage(
+            "cannot decode Command: unknown subtype \"Lock\"; expected one of Close, "
+                + "Open, Transfer");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Positive.class).decode(bytes("8120")))
-        .withMessage("no Positive: Positive: amount must be positive, was -1");
+        .withMessage("cannot decode Positive: Positive: amount must be positive, was -1");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Positive.class).decode(bytes("811b0000000100000000")))
         .withMessage(
-            "no Positive: Positive.amount: 4294967296 is not between -2147483648 and 2147483647");
+            "cannot decode Positive: Positive.amount: 4294967296 is not between "
+                + "-2147483648 and 2147483647");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Positive.class).decode(bytes("81f6")))
-        .withMessage("no Positive: Positive.amount: null where a number belongs");
+        .withMessage("cannot decode Positive: Positive.amount: expected a number, found null");
   }
 
   private static void refused(String hex, String sentence) {
@@ -296,7 +308,6 @@ class CodecTest {
         .withMessage(sentence);
   }
 
-  /** Whatever bytes come: a value, or an {@link IllegalArgumentException}. */
   @Test
   void damagedBytesAreNoSurprise() {
     Random random = new Random(7);
@@ -311,7 +322,7 @@ class CodecTest {
       try {
         assertThat(codec.decode(bad)).isNotNull();
       } catch (IllegalArgumentException e) {
-        assertThat(e).hasMessageStartingWith("no Others: ");
+        assertThat(e).hasMessageStartingWith("cannot decode Others: ");
         refused++;
       }
     }
@@ -322,7 +333,7 @@ class CodecTest {
   void valuesThatCouldNotBeReadAreNotWritten() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Before.class).encode(new Before("\ud83d")))
-        .withMessage("Before.name: the text has half a character (a lone surrogate)");
+        .withMessage("Before.name: the text contains an unpaired surrogate");
     Chain chain = new Chain(0, null);
     for (int i = 0; i < 300; i++) {
       chain = new Chain(i, chain);
@@ -330,7 +341,7 @@ class CodecTest {
     Chain deep = chain;
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Chain.class).encode(deep))
-        .withMessageContaining("more than 200 deep");
+        .withMessageContaining("nesting depth exceeds the limit of 200");
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** State machines that leave their codecs to their types. */
+/** Tests state machines whose codecs are derived from their type arguments. */
 class TypedStateMachineTest {
   private static final ApplyContext APPLY =
       new ApplyContext() {
@@ -75,7 +75,7 @@ class TypedStateMachineTest {
     }
   }
 
-  /** As programs were written before there were queries with a context. */
+  /** Overrides the untyped query method, as code written before QueryContext does. */
   private static final class OwnQueries extends Sum {
     @Override
     public byte[] query(byte[] query) {
@@ -111,11 +111,11 @@ class TypedStateMachineTest {
     assertThatIllegalArgumentException()
         .isThrownBy(unclear::queries)
         .withMessageContaining(
-            "Unclear must implement queries(), since their type has no codec: there is no format"
-                + " for Object");
+            "Unclear must implement queries(), because no default codec is available: "
+                + "unsupported type Object");
     assertThat(unclear.commands().decode(new byte[] {(byte) 0x80})).isEqualTo(new Add(0));
     assertThatThrownBy(() -> unclear.queryTyped("any"))
         .isInstanceOf(UnsupportedOperationException.class)
-        .hasMessageContaining("answers no queries");
+        .hasMessageContaining("does not support queries");
   }
 }

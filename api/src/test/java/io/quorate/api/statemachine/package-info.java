@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of what the author of a replicated service implements. */
+/** Tests of the state machine API. */
 @NullMarked
 package io.quorate.api.statemachine;
 

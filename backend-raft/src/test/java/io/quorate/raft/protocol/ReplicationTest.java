@@ -119,7 +119,7 @@ class ReplicationTest {
     assertThat(follower.out().halts)
         .singleElement()
         .asString()
-        .startsWith("the others have lost acknowledged writes: the entry at slot 2 of epoch 1");
+        .startsWith("other replicas have lost acknowledged writes: the entry at slot 2 of epoch 1");
     assertThat(follower.out().writes).allMatch(write -> write.truncateFrom() == 0);
   }
 

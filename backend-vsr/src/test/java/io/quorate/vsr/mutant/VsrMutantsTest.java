@@ -158,7 +158,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.longestLog(),
             ViewChangeStoriesTest.class,
             "aShorterLogOfALaterViewWinsOverALongerOne",
-            "was committed, and leader"),
+            "was committed, but leader"),
         story(
             VsrMutants.noCommitNoLog(),
             RecoveryStoriesTest.class,

@@ -31,9 +31,9 @@ final class GroupCheck {
   /** An election timeout must cover the candidate's sync, a round trip and the voters' syncs. */
   private static final int SYNCS_IN_A_TIMEOUT = 3;
 
-  /** Matches the status text produced by {@code core.quorum.AdaptiveTimeout}. */
+  /** Matches the status text of {@code core.quorum.AdaptiveTimeout}, in any release's wording. */
   private static final Pattern PATIENCE =
-      Pattern.compile("(\\d+) to (\\d+) ms of silence(: signs of life came up to (\\d+) ms late)?");
+      Pattern.compile("\\D*(\\d+) to (\\d+) ms(\\D* up to (\\d+) ms late)?\\D*");
 
   enum Result {
     OK,

@@ -125,7 +125,8 @@ class EffectCommandsTest {
   void whatIsNoEffectIsNamed() {
     assertThat(run("retry", "7.0").out()).isEqualTo("7.0 is done, was dropped, or never was\n");
     assertThat(run("retry", "7.0").code()).isEqualTo(1);
-    assertThat(run("drop", "seven").err()).contains("\"seven\" names no effect: they look like");
+    assertThat(run("drop", "seven").err())
+        .contains("invalid effect id \"seven\". Use an id such as");
     assertThat(run("drop").err()).contains("name effects, as in 4711.0, or say --dead");
     assertThat(run("drop", "--dead", "7.0").code()).isEqualTo(2);
   }

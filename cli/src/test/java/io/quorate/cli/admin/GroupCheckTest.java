@@ -117,6 +117,11 @@ class GroupCheckTest {
     assertOnlyBad(found("vsr"), "network", "110 ms late, so a silent leader counts as gone after");
     assertThat(found("vsr").get(1).why()).contains("380 ms", "vsr.view-change-timeout");
 
+    // Replicas of release 5ac6dd71 use this wording.
+    var findings = found("vsr");
+    details.put("patience", "380 to 760 ms of silence: signs of life came up to 110 ms late");
+    assertThat(found("vsr")).isEqualTo(findings);
+
     counters.put("uptime_ms", 5_000L);
     assertThat(found("vsr").get(1).result()).isEqualTo(Result.UNKNOWN);
   }

@@ -99,8 +99,7 @@ class MemberCommandsTest {
       assertThat(admin(group, "members").out())
           .contains("n2 ", "n4 ", "members since log entry", "none of the voters may fail now")
           .doesNotContain("n1 ");
-      assertThat(admin(group, "add", "n2=127.0.0.1:1").err())
-          .contains("n2 is in the group already");
+      assertThat(admin(group, "add", "n2=127.0.0.1:1").err()).contains("n2 is already a member");
     }
   }
 

@@ -169,7 +169,7 @@ class GroupCommandsTest {
     assertThat(load.code()).isEqualTo(2);
     assertThat(load.err())
         .startsWith("quorate: " + file + ", line 3: a command of ")
-        .contains(" is over limits.command = 1048576 bytes");
+        .contains(" exceeds limits.command = 1048576 bytes");
     assertThat(run("kv", "get", "small").code()).isEqualTo(1);
   }
 

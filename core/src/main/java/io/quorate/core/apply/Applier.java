@@ -119,7 +119,7 @@ public final class Applier {
     void refused(int ordinal, Refusal why);
   }
 
-  /** Observes the session commands that are executed; duplicates are not reported. */
+  /** Observes the execution of session commands. Duplicates are not reported. */
   public interface Witness {
     /** Called before the state machine executes a command. */
     void begins(Nonce nonce, long session, long sequence);
@@ -225,7 +225,7 @@ public final class Applier {
 
   /** Returns the message for a command that was submitted under an earlier epoch. */
   public static String epochOver(long wanted, long epoch) {
-    return "epoch " + wanted + " no longer leads, epoch " + epoch + " does";
+    return "the command requires epoch " + wanted + ", but the current epoch is " + epoch;
   }
 
   /**
@@ -239,7 +239,7 @@ public final class Applier {
     apply(entry, replies, null);
   }
 
-  /** Applies the next entry, and reports its commands to a witness if there is one. */
+  /** Applies the next entry, and reports its commands to the listener if there is one. */
   public void apply(Entry entry, @Nullable Replies replies, @Nullable Witness present) {
     ensureWhole();
     broken = true;
@@ -300,7 +300,7 @@ public final class Applier {
     SnapshotSource source;
     int format = SavedParts.snapshotVersion(stateMachine, version(), autoUpgrade);
     try {
-      source = Objects.requireNonNull(stateMachine.capture(), "it captured null");
+      source = Objects.requireNonNull(stateMachine.capture(), "capture() returned null");
     } catch (Throwable e) {
       throw new StateNotSaved(stateMachine.name(), e);
     }
@@ -360,15 +360,23 @@ public final class Applier {
 
   private void ensureWhole() {
     Check.that(
-        !broken, "the state behind slot %s is not whole: apply or restore failed", appliedSlot);
+        !broken,
+        "the state after slot %s is inconsistent because an apply or restore failed",
+        appliedSlot);
   }
 
   private void verify(Entry entry) {
     Check.that(entry.slot() == appliedSlot + 1, "%s does not follow slot %s", entry, appliedSlot);
     Check.that(
-        entry.parentHash().equals(appliedHash), "%s does not link to H %s", entry, appliedHash);
+        entry.parentHash().equals(appliedHash),
+        "%s does not link to chain hash %s",
+        entry,
+        appliedHash);
     Check.that(
-        entry.epoch() >= appliedEpoch, "epoch of %s is below the last, %s", entry, appliedEpoch);
+        entry.epoch() >= appliedEpoch,
+        "epoch of %s is below the last applied epoch %s",
+        entry,
+        appliedEpoch);
     Check.that(
         entry.firstIndex() == appliedIndex + 1
             || Numbering.isJump(appliedIndex, entry.firstIndex()),
@@ -376,11 +384,14 @@ public final class Applier {
         entry,
         appliedIndex);
     Check.that(
-        entry.timeNanos() >= timeFloorNanos, "time of %s is below %s", entry, timeFloorNanos);
+        entry.timeNanos() >= timeFloorNanos,
+        "time of %s is below the minimum %s",
+        entry,
+        timeFloorNanos);
     try {
       entry.verifyBody();
     } catch (CorruptEntry e) {
-      throw new InvariantViolation("before apply: " + e.getMessage());
+      throw new InvariantViolation("cannot apply a corrupt entry: " + e.getMessage());
     }
   }
 }

@@ -112,7 +112,11 @@ final class CommandExecutor {
     for (ordinal = 0; cursor.advance(); ordinal++, index++, timeNanos++) {
       applyCommand();
     }
-    Check.that(ordinal == entry.count(), "%s holds %s commands", entry, ordinal);
+    Check.that(
+        ordinal == entry.count(),
+        "command count mismatch in %s: found %s commands",
+        entry,
+        ordinal);
   }
 
   private void applyCommand() {
@@ -230,9 +234,9 @@ final class CommandExecutor {
     if (session == 0) {
       refuse(
           RefusalCode.SESSION_LIMIT,
-          "the group holds "
+          "the group has reached its limit of "
               + sessions.limits().sessionsMax()
-              + " sessions: close some, or wait for expiry");
+              + " sessions. Close some, or wait until they expire");
     } else {
       long openedEpoch = sessions.openedEpoch(session);
       long ttlNanos = sessions.ttlNanos(session);
@@ -293,26 +297,28 @@ final class CommandExecutor {
       case RESULT_DROPPED ->
           Refusal.of(
               RefusalCode.RESULT_DROPPED,
-              command + " was applied earlier, its result was too much to keep: read the state");
+              command
+                  + " was already applied, but its result was too large to cache. Read the "
+                  + "state instead");
       case STALE_SEQUENCE ->
           Refusal.of(
               RefusalCode.STALE_SEQUENCE,
-              command + " is below what its client acknowledged: it was answered earlier");
+              command + " has a sequence number that the client has already acknowledged");
       case OUT_OF_ORDER ->
           Refusal.of(
               RefusalCode.OUT_OF_ORDER,
-              command + " came before its predecessor: submit again from the first unanswered");
+              command + " arrived out of order. Resend from the first unanswered command");
       case WINDOW_FULL ->
           Refusal.of(
               RefusalCode.WINDOW_FULL,
               command
-                  + " is more than "
+                  + " is outside the window of "
                   + sessions.limits().inFlightMax()
-                  + " above the first unacknowledged: wait for answers");
+                  + " unacknowledged commands. Wait for earlier responses");
       case SESSION_EXPIRED ->
           Refusal.of(
               RefusalCode.SESSION_EXPIRED,
-              "session " + session + " was closed, has expired or never was: open another");
+              "session " + session + " is closed, expired or unknown. Open a new session");
       case EXECUTE, REPEATED_RESULT ->
           throw new IllegalArgumentException(verdict + " is not a refusal");
     };

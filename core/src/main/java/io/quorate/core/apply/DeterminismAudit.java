@@ -264,8 +264,8 @@ public final class DeterminismAudit implements StateMachine {
       throw new AssertionError(
           String.format(
               Locale.ROOT,
-              "not deterministic: applying command %d of %s twice to the same state gave another %s"
-                  + " (%d and %d bytes, from byte %d on: %s and %s)",
+              "not deterministic: applying command %d of %s twice to the same state gave "
+                  + "a different %s (%d and %d bytes, first difference at byte %d: %s and %s)",
               context.index(),
               audited.name(),
               what,

@@ -28,7 +28,10 @@ final class SavedParts {
       throws SnapshotMismatch {
     if (!header.group().equals(group)) {
       throw new SnapshotMismatch(
-          "snapshot is of group " + header.group() + ", this replica is of group " + group);
+          "snapshot belongs to group "
+              + header.group()
+              + ", but this replica belongs to group "
+              + group);
     }
     String written =
         "snapshot was written by state machine "
@@ -37,16 +40,19 @@ final class SavedParts {
             + header.version();
     if (!StateMachineNames.matches(header.stateMachine(), stateMachine.name())) {
       throw new SnapshotMismatch(
-          written + ", this is " + stateMachine.name() + ": start the replica with the former");
+          written
+              + ", but this replica runs "
+              + stateMachine.name()
+              + ". Start it with the state machine that wrote the snapshot");
     }
     if (header.version() > stateMachine.version()) {
       throw new SnapshotMismatch(
           written
-              + ", this is "
+              + ", but this replica runs "
               + stateMachine.name()
               + " version "
               + stateMachine.version()
-              + ": start a release that reads version "
+              + ". Start a release that reads version "
               + header.version());
     }
   }
@@ -96,7 +102,7 @@ final class SavedParts {
         loader.load(readRecord(section));
       }
       if (section.read() != -1) {
-        throw new CorruptSnapshot("bytes follow the timers and effects");
+        throw new CorruptSnapshot("trailing bytes after the timers and effects");
       }
       return loader.outbox();
     } catch (IllegalArgumentException e) {
@@ -110,13 +116,16 @@ final class SavedParts {
       SessionTable restored = SessionTable.ofHeader(header);
       if (!restored.limits().equals(limits)) {
         throw new SnapshotMismatch(
-            "the group lives by " + restored.limits() + ", this replica was given " + limits);
+            "session limits differ: the snapshot has "
+                + restored.limits()
+                + ", but this replica has "
+                + limits);
       }
       for (int left = SessionTable.countOf(header); left > 0; left--) {
         restored.load(readRecord(section));
       }
       if (section.read() != -1) {
-        throw new CorruptSnapshot("bytes follow the sessions");
+        throw new CorruptSnapshot("trailing bytes after the sessions");
       }
       return restored;
     } catch (IllegalArgumentException e) {
@@ -128,11 +137,11 @@ final class SavedParts {
     byte[] lengthBytes = section.readNBytes(4);
     int length = lengthBytes.length < 4 ? -1 : Bytes.getInt(lengthBytes, 0);
     if (length < 0) {
-      throw new CorruptSnapshot("a section of records is cut off");
+      throw new CorruptSnapshot("a snapshot section is truncated");
     }
     byte[] record = section.readNBytes(length);
     if (record.length < length) {
-      throw new CorruptSnapshot("a section of records is cut off");
+      throw new CorruptSnapshot("a snapshot section is truncated");
     }
     return record;
   }

@@ -115,7 +115,7 @@ final class StateMachineCalls {
     try {
       byte[] answer = machine.query(query, context);
       if (answer == null) {
-        throw new NullPointerException("the state machine answered a query with null");
+        throw new NullPointerException("the state machine returned null for a query");
       }
       return answer;
     } catch (Throwable e) { // even an error is harmless, since a query changes nothing

@@ -80,7 +80,7 @@ public final class Batch implements Proposal {
 
   @Override
   public Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent) {
-    Check.that(!sealed, "a batch gets one slot only, second was %s", slot);
+    Check.that(!sealed, "cannot seal the batch for slot %s: it is already sealed", slot);
     sealed = true;
     return Entry.seal(
         slab.frame(), EntryKind.COMMANDS, slot, epoch, firstIndex, count(), timeNanos, parent);

@@ -71,7 +71,10 @@ public record SettingChecks(String section) {
     require(
         max.compareTo(min) > 0,
         "election-timeout",
-        "must be a range, so that two " + rivals + " do not meet again and again; was " + range);
+        "must be a range, so that "
+            + rivals
+            + " do not repeatedly time out together; was "
+            + range);
     adaptiveLimit(limit, max, "upper election-timeout");
     require(
         heartbeat.multipliedBy(3).compareTo(min) <= 0,

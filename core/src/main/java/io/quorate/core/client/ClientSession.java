@@ -136,7 +136,11 @@ final class ClientSession implements Session {
       if (window.size() >= options.windowMax()) {
         return CompletableFuture.failedFuture(
             new Overloaded(
-                "session " + id + " has " + window.size() + " unanswered commands, the most it may",
+                "session "
+                    + id
+                    + " has reached its limit of "
+                    + window.size()
+                    + " commands in flight",
                 Duration.ofMillis(1)));
       }
       wake = timer.onSubmit(now, call.deadlineNanos);
@@ -188,7 +192,7 @@ final class ClientSession implements Session {
     OpenSession opened = opening;
     if (opened == null) {
       throw new UnsupportedOperationException(
-          "a session that was taken up by its number gives no tickets: open one");
+          "a resumed session does not support tickets. Open a new session");
     }
     long now = clock.now().monotonicNanos();
     SessionCall call = new SessionCall(command, options, now + client.timeoutNanos());
@@ -290,7 +294,8 @@ final class ClientSession implements Session {
           to,
           sequence);
     } catch (RuntimeException | Error e) { // such as out of memory; the number is already taken
-      onRefused(to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "sending failed: " + e));
+      onRefused(
+          to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
   }
 
@@ -484,7 +489,8 @@ final class ClientSession implements Session {
       call.answer.failed(
           Errors.ofCommand(
               Refusal.of(
-                  RefusalCode.OVERLOADED, "not sent in time: those before it took too long")));
+                  RefusalCode.OVERLOADED,
+                  "timed out before sending, while waiting for earlier commands")));
     }
     return due;
   }
@@ -501,12 +507,16 @@ final class ClientSession implements Session {
       if (call.openSends == 0) {
         failure =
             call.errorOf(
-                known == null ? Refusal.of(RefusalCode.NOT_READY, "not sent in time") : known);
+                known == null
+                    ? Refusal.of(RefusalCode.NOT_READY, "timed out before sending")
+                    : known);
         sentTo = retire(call);
       } else {
         // It stays in the window and is retried, so that the session learns its outcome.
         failure =
-            call.verdict(RefusalCode.INDETERMINATE, "no answer in time; it is still being retried");
+            call.verdict(
+                RefusalCode.INDETERMINATE,
+                "timed out waiting for a response; the command is still being retried");
         call.late = true;
         call.command = call.command.clone(); // the caller may use the array again
       }

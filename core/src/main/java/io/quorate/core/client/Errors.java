@@ -45,18 +45,18 @@ final class Errors {
   /** Returns the error for a refused retry of a command that an earlier attempt may apply. */
   static ConsensusException afterOpenAttempt(Refusal refusal) {
     return new Indeterminate(
-        "one attempt got no answer and may be applied; another was refused: " + refusal.text());
+        "one attempt got no response and may be applied; another was rejected: " + refusal.text());
   }
 
   /** Returns the error for a refused command that its ticket can still apply. */
   static ConsensusException withTicket(Refusal refusal) {
     return new Indeterminate(
-        "the command is applied only if its ticket is or was repeated: " + refusal.text());
+        "the command may still be applied through its ticket: " + refusal.text());
   }
 
   /** Returns the error for a command whose outcome can no longer be determined. */
   static ConsensusException unknown(String why) {
-    return new Indeterminate("whether the command was applied is not known: " + why);
+    return new Indeterminate("the outcome of the command is unknown: " + why);
   }
 
   static ConsensusException ofCommand(Refusal refusal) {
@@ -66,7 +66,9 @@ final class Errors {
       case RESULT_DROPPED -> new ResultDropped(text);
       // The replica's text is not used: earlier releases claim that the command was answered.
       case STALE_SEQUENCE ->
-          unknown("its session went on with later commands, and either applied or skipped it");
+          unknown(
+              "the session has advanced past this command, which was either applied or "
+                  + "skipped");
       case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);

@@ -181,7 +181,7 @@ final class EventWatch implements Watch {
       gateway.ask(Gateway.Subject.EVENTS, query, asked, 0);
       gateway.flush();
     } catch (RuntimeException | Error e) { // For example, out of memory.
-      asked.refused(0, Refusal.of(RefusalCode.NOT_READY, "asking failed: " + e));
+      asked.refused(0, Refusal.of(RefusalCode.NOT_READY, "failed to send the request: " + e));
     }
     return asked.deadlineNanos;
   }
@@ -191,7 +191,7 @@ final class EventWatch implements Watch {
     try {
       page = EventPage.decode(answer);
     } catch (IllegalArgumentException e) {
-      end(new ReadRefused("the answer of " + replica + " cannot be read: " + e.getMessage()));
+      end(new ReadRefused("cannot decode the response from " + replica + ": " + e.getMessage()));
       return;
     }
     if (page.gone()) {
@@ -244,15 +244,16 @@ final class EventWatch implements Watch {
   private EventsGone gone() {
     String what =
         Numbering.isJump(next.index() - 1, firstIndex)
-            ? "a restore or a forced recovery cut the history, and events before index "
+            ? "a restore or forced recovery truncated the history, and events before index "
                 + firstIndex
                 + " may have been undone"
             : "events from index "
                 + next.index()
-                + " on are no longer kept, those from "
+                + " are no longer retained (oldest available index: "
                 + firstIndex
-                + " on are";
-    return new EventsGone(what + ": read the state, and watch from the index after it", firstIndex);
+                + ")";
+    return new EventsGone(
+        what + ". Read the current state, then watch from the next index", firstIndex);
   }
 
   /** Ends the watch if it is still open, and wakes the consumer. */

@@ -354,8 +354,9 @@ public final class LogClient implements ReplicatedLog, Actor {
   public Watch watch(long fromIndex, int fromOrdinal) {
     if (fromIndex < 1 || fromOrdinal < 0) {
       throw new IllegalArgumentException(
-          "commands have indexes from 1 on and their events ordinals from 0 on, there is no "
-              + new Origin(fromIndex, fromOrdinal));
+          "invalid watch position "
+              + new Origin(fromIndex, fromOrdinal)
+              + ". Indexes start at 1 and ordinals at 0");
     }
     EventWatch watch =
         new EventWatch(

@@ -115,7 +115,7 @@ final class OneShot<T> implements ReplySink {
       request.send(gateway, this, number);
       gateway.flush();
     } catch (RuntimeException | Error e) { // For example, out of memory.
-      refused(number, Refusal.of(RefusalCode.INDETERMINATE, "sending failed: " + e));
+      refused(number, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
   }
 
@@ -138,7 +138,7 @@ final class OneShot<T> implements ReplySink {
     }
     retry(
         number,
-        Refusal.of(RefusalCode.INDETERMINATE, "no answer from " + asked + " in time"),
+        Refusal.of(RefusalCode.INDETERMINATE, "timed out waiting for a response from " + asked),
         pause);
   }
 
@@ -154,7 +154,7 @@ final class OneShot<T> implements ReplySink {
     try {
       good = this.result.apply(new Receipt(index, epoch, result));
     } catch (RuntimeException e) {
-      answer.failed(new Indeterminate("the answer cannot be read: " + e));
+      answer.failed(new Indeterminate("cannot decode the response: " + e));
       return;
     }
     answer.done(good);
@@ -215,7 +215,7 @@ final class OneShot<T> implements ReplySink {
     if (nowNanos < deadlineNanos) {
       return false;
     }
-    giveUp("no answer in time");
+    giveUp("timed out waiting for a response");
     return true;
   }
 
@@ -242,7 +242,7 @@ final class OneShot<T> implements ReplySink {
   }
 
   private static String withLast(@Nullable Refusal refusal) {
-    return refusal == null ? "" : "; last answer: " + refusal.text();
+    return refusal == null ? "" : "; last error: " + refusal.text();
   }
 
   private static boolean leaves(RefusalCode code) {

@@ -82,6 +82,6 @@ final class SessionCall {
     return Errors.ofCommand(
         Refusal.of(
             mayApply() ? RefusalCode.INDETERMINATE : ofUnsent,
-            why + (refusal == null ? "" : "; last refusal: " + refusal.text())));
+            why + (refusal == null ? "" : "; last error: " + refusal.text())));
   }
 }

@@ -42,11 +42,10 @@ record Ticket(
   /** Decodes a ticket, or throws {@link IllegalArgumentException} if it is malformed. */
   static Ticket decode(byte[] ticket) {
     if (ticket.length < COMMAND_AT || Bytes.getInt(ticket, 0) != MAGIC) {
-      throw new IllegalArgumentException(
-          "these " + ticket.length + " bytes are no ticket of a command");
+      throw new IllegalArgumentException("not a valid ticket (" + ticket.length + " bytes)");
     }
     if (Bytes.getInt(ticket, 4) != checksum(ticket)) {
-      throw new IllegalArgumentException("the ticket is damaged: its checksum is wrong");
+      throw new IllegalArgumentException("the ticket is damaged: checksum mismatch");
     }
     return new Ticket(
         OpenSession.decode(Arrays.copyOfRange(ticket, 8, 40)),

@@ -83,7 +83,10 @@ public final class EntryLog {
     SnapshotRef snapshot = state.snapshot();
     newestSnapshot = snapshot;
     if (snapshot != null) {
-      Check.that(snapshot.slot() >= base.slot(), "snapshot %s is before the log", snapshot.slot());
+      Check.that(
+          snapshot.slot() >= base.slot(),
+          "snapshot at slot %s is older than the log base",
+          snapshot.slot());
       beginBehind(snapshot);
     }
     committedBefore = state.committed();
@@ -227,7 +230,7 @@ public final class EntryLog {
     ChainHash known = hashAt(at);
     Check.that(
         known == null || known.equals(slot.hash()),
-        "the header of slot %s is of another entry of its epoch",
+        "the header of slot %s belongs to a different entry of the same epoch",
         at);
     faulty().add(slot);
     Entry held = tail.get(at);
@@ -261,7 +264,12 @@ public final class EntryLog {
 
   /** Records that everything up to {@code slot} is committed. */
   public void commitTo(long slot) {
-    Check.that(slot > commit && slot <= last(), "commit %s of %s..%s", slot, commit, last());
+    Check.that(
+        slot > commit && slot <= last(),
+        "cannot commit slot %s: commit slot is %s, last slot is %s",
+        slot,
+        commit,
+        last());
     commit = slot;
   }
 
@@ -285,10 +293,15 @@ public final class EntryLog {
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
     Check.that(
-        truncateFrom == 0 && appended.isEmpty(), "second truncation in one step, from %s", slot);
+        truncateFrom == 0 && appended.isEmpty(),
+        "cannot truncate from slot %s: the log was already changed in this step",
+        slot);
     ChainHash known = hashAt(slot - 1);
     Check.that(
-        known == null || known.equals(hashBefore), "hash before %s is not %s", slot, hashBefore);
+        known == null || known.equals(hashBefore),
+        "chain hash before slot %s does not match %s",
+        slot,
+        hashBefore);
     tail.truncateFrom(slot, hashBefore);
     epochs.truncateFrom(slot);
     configurations.truncateFrom(slot);
@@ -318,9 +331,20 @@ public final class EntryLog {
 
   /** Drops entries that a snapshot of this replica covers. */
   public void compactThrough(LogBase cut) {
-    Check.that(!membersUnreadThrough(cut.slot()), "cut at %s drops unread members", cut.slot());
-    Check.that(cut.slot() <= commit, "cut at %s is not committed, %s is", cut.slot(), commit);
-    Check.that(matches(cut.slot(), cut.epoch()), "cut at %s of epoch %s", cut.slot(), cut.epoch());
+    Check.that(
+        !membersUnreadThrough(cut.slot()),
+        "compacting through slot %s would drop an unreadable configuration",
+        cut.slot());
+    Check.that(
+        cut.slot() <= commit,
+        "cannot compact through slot %s: commit slot is %s",
+        cut.slot(),
+        commit);
+    Check.that(
+        matches(cut.slot(), cut.epoch()),
+        "cannot compact: the log has no entry at slot %s with epoch %s",
+        cut.slot(),
+        cut.epoch());
     tail.dropThrough(cut.slot());
     epochs.dropThrough(cut.slot());
     repairs.dropThrough(cut.slot());
@@ -339,7 +363,7 @@ public final class EntryLog {
       ChainHash known = hashAt(snapshot.slot());
       Check.that(
           known == null || known.equals(snapshot.hash()),
-          "snapshot at %s belongs to another history than %s",
+          "snapshot at slot %s does not match the log's chain hash %s",
           snapshot.slot(),
           known == null ? ChainHash.ROOT : known);
       commit = Math.max(commit, snapshot.slot());
@@ -416,7 +440,7 @@ public final class EntryLog {
    */
   public boolean persisted(long token) {
     long reached = writes.done(token);
-    Check.that(reached <= last(), "durable %s beyond the end %s", reached, last());
+    Check.that(reached <= last(), "durable slot %s is beyond the last slot %s", reached, last());
     durable = Math.max(durable, reached);
     return faulty().persisted(token);
   }

@@ -44,7 +44,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
      */
     public static Query decode(byte[] bytes) {
       if (bytes.length != POSITION_BYTES + Long.BYTES) {
-        throw new IllegalArgumentException("a question for events has another length");
+        throw new IllegalArgumentException("watch request has an invalid length");
       }
       ByteBuffer in = ByteBuffer.wrap(bytes);
       return new Query(position(in), in.getLong());
@@ -85,7 +85,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
         Origin origin = position(in);
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
-          throw new IllegalArgumentException("an event is cut off");
+          throw new IllegalArgumentException("an event is truncated");
         }
         byte[] payload = new byte[length];
         in.get(payload);
@@ -93,7 +93,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
       }
       return new EventPage(gone, next, events);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("an answer with events is cut off", e);
+      throw new IllegalArgumentException("watch response is truncated", e);
     }
   }
 

@@ -64,7 +64,8 @@ public final class EventQuestions {
     } else if (waiting.size() < WAITING_MAX) {
       waiting.add(question);
     } else {
-      refuse(question, Refusal.of(RefusalCode.OVERLOADED, "too many watch this replica"));
+      refuse(
+          question, Refusal.of(RefusalCode.OVERLOADED, "too many watch requests on this replica"));
     }
   }
 
@@ -99,9 +100,9 @@ public final class EventQuestions {
           question,
           Refusal.of(
               RefusalCode.NOT_READY,
-              "index " + question.from.index() + " was not reached in time here"));
+              "timed out waiting for this replica to apply index " + question.from.index()));
     } else if (!inTouch.getAsBoolean()) {
-      refuse(question, Refusal.of(RefusalCode.NOT_READY, "no leader is known here"));
+      refuse(question, Refusal.of(RefusalCode.NOT_READY, "this replica has no known leader"));
     } else {
       boolean further = next.compareTo(question.from) > 0;
       answer(question, new EventPage(false, further ? next : question.from, List.of()));

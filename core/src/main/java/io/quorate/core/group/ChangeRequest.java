@@ -61,13 +61,13 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
             case MOVE -> new MemberChange.Move(node, address);
             default ->
                 throw new IllegalArgumentException(
-                    "change " + kind + " of the members is not known to this release");
+                    "membership change type " + kind + " is not supported by this release");
           };
       byte[] rest = in.getRaw(in.remaining());
       return new ChangeRequest(
           change, rest.length == 0 ? null : Configuration.decode(rest), forced);
     } catch (IndexOutOfBoundsException e) {
-      throw new IllegalArgumentException("a change of the members that cannot be read", e);
+      throw new IllegalArgumentException("malformed membership change request", e);
     }
   }
 }

@@ -34,9 +34,9 @@ public final class ChangeRules {
     Member onTheWay = onTheWay(now);
     if (onTheWay != null && !onTheWay.node().equals(change.node())) {
       return onTheWay.node()
-          + " is "
+          + " is still "
           + onTheWay.part().word()
-          + ": wait until that is done, or take it back with quorate admin remove "
+          + ". Wait until that change completes, or cancel it with quorate admin remove "
           + onTheWay.node()
           + SEE;
     }
@@ -44,15 +44,16 @@ public final class ChangeRules {
     long votersBefore = now.voters().size();
     long votersNew = then.voters().stream().filter(node -> !now.isVoter(node)).count();
     if (votersBefore == 1 && change instanceof MemberChange.Replace) {
-      return "the only voter is replaced by way of a group of two, which stops while one of both"
-          + " fails: say --force";
+      return "replacing the only voter temporarily creates a group of two, which "
+          + "tolerates no failure. Pass --force to proceed";
     }
     if (votersNew >= votersBefore) {
       return "a group of "
           + votersBefore
           + " would get "
           + votersNew
-          + " new voter, and stop whenever one of both fails: say --force if another one follows";
+          + " new voter, and lose its quorum if either replica fails. Pass --force if "
+          + "you will add another voter next";
     }
     if (!then.quorumHolds(node -> alive.test(node) || !now.has(node))) {
       List<String> silent = new ArrayList<>();
@@ -61,12 +62,12 @@ public final class ChangeRules {
           silent.add(node.value());
         }
       }
-      return "it would leave "
+      return "the group would lose its quorum: its members would be "
           + then
-          + ", of whom "
+          + ", and "
           + String.join(", ", silent)
           + (silent.size() == 1 ? " does" : " do")
-          + " not answer: no majority would be alive. Start or replace them first";
+          + " not respond. Start or replace them first";
     }
     return null;
   }
@@ -82,10 +83,10 @@ public final class ChangeRules {
       case MemberChange.Add add when known != null ->
           known.part() == Part.LEARNER && !add.learner() && add.address().equals(known.address())
               ? null
-              : add.node() + " is in the group already" + SEE;
+              : add.node() + " is already a member" + SEE;
       case MemberChange.Add add -> null;
       case MemberChange.Replace replace when known != null ->
-          replace.node() + " is in the group already" + SEE;
+          replace.node() + " is already a member" + SEE;
       case MemberChange.Replace replace -> {
         Member gone = now.member(replace.gone());
         yield gone == null || gone.part() != Part.VOTER ? notVoter(now, replace.gone()) : null;
@@ -93,7 +94,7 @@ public final class ChangeRules {
       case MemberChange.Remove remove when known == null -> notMember(now, remove.node());
       case MemberChange.Remove remove ->
           now.voters().equals(List.of(remove.node()))
-              ? remove.node() + " is the last voter: a group without any has no data"
+              ? remove.node() + " is the last voter and cannot be removed"
               : null;
       case MemberChange.Move move when known == null -> notMember(now, move.node());
       case MemberChange.Move move -> null;
@@ -117,18 +118,21 @@ public final class ChangeRules {
       if (!wanted.isEmpty()
           && wanted.equals(member.address())
           && !member.node().equals(change.node())) {
-        return member.node() + " has the address " + wanted + ": name another one";
+        return member.node()
+            + " already has the address "
+            + wanted
+            + ". Choose a different address";
       }
     }
     return null;
   }
 
   private static String notMember(Configuration now, NodeId node) {
-    return node + " is not in the group, which has " + now;
+    return node + " is not a member (members: " + now + ")";
   }
 
   private static String notVoter(Configuration now, NodeId node) {
-    return node + " is not one of the voters, who are " + now;
+    return node + " is not a voter (members: " + now + ")";
   }
 
   private static @Nullable Member onTheWay(Configuration now) {

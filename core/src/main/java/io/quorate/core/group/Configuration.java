@@ -55,7 +55,7 @@ public final class Configuration {
     for (int i = 1; i < members.size(); i++) {
       Check.that(
           members.get(i - 1).node().compareTo(members.get(i).node()) < 0,
-          "members %s and %s are not ascending",
+          "members %s and %s are not in ascending order",
           members.get(i - 1).node(),
           members.get(i).node());
     }
@@ -220,7 +220,7 @@ public final class Configuration {
   public static Configuration decode(byte[] bytes) {
     Check.that(
         bytes.length >= 5 && (bytes[0] == VOTERS || bytes[0] == MEMBERS),
-        "configuration of an unknown format");
+        "unknown configuration format");
     var in = new ByteReader<>(bytes, MALFORMED);
     boolean plain = in.getByte() == VOTERS;
     long firstEpoch = plain ? 0 : in.getLong();
@@ -238,7 +238,11 @@ public final class Configuration {
       }
     }
     int end = bytes.length - in.remaining();
-    Check.that(end == bytes.length, "configuration of %s bytes ends at %s", bytes.length, end);
+    Check.that(
+        end == bytes.length,
+        "configuration has %s bytes, but its fields end at offset %s",
+        bytes.length,
+        end);
     return new Configuration(members, firstEpoch);
   }
 
@@ -264,6 +268,6 @@ public final class Configuration {
               ? member.node().value()
               : member.node() + " (" + member.part().word() + ")");
     }
-    return names.isEmpty() ? "nobody" : String.join(", ", names);
+    return names.isEmpty() ? "no members" : String.join(", ", names);
   }
 }

@@ -56,7 +56,7 @@ public final class ConfigurationHistory {
   public void append(Entry entry) {
     Check.that(
         entry.slot() > steps.get(steps.size() - 1).slot,
-        "configuration at slot %s is not the last",
+        "configuration at slot %s is out of order",
         entry.slot());
     steps.add(new Step(entry.slot(), Configuration.decode(entry.body())));
   }

@@ -26,7 +26,8 @@ public final class ByteReader<E extends Exception> {
     /** Returns the usual messages for a subject such as "the snapshot header". */
     public static <X extends Exception> Errors<X> of(
         String subject, Function<String, X> exception) {
-      return new Errors<>(exception, subject + " is cut off", count -> "bytes follow " + subject);
+      return new Errors<>(
+          exception, subject + " is truncated", count -> "trailing bytes after " + subject);
     }
   }
 
@@ -99,7 +100,7 @@ public final class ByteReader<E extends Exception> {
   public boolean getFlag() throws E {
     int flag = getInt();
     if (flag != 0 && flag != 1) {
-      throw errors.exception.apply("it says " + flag + " where there should be 0 or 1");
+      throw errors.exception.apply("invalid flag " + flag + ", expected 0 or 1");
     }
     return flag == 1;
   }
@@ -108,7 +109,7 @@ public final class ByteReader<E extends Exception> {
   public int getCount(int bytesEach) throws E {
     int count = getInt();
     if (count < 0 || (long) count * bytesEach > remaining()) {
-      throw errors.exception.apply("it claims " + count + " items, more than it has bytes for");
+      throw errors.exception.apply("item count " + count + " does not fit the remaining input");
     }
     return count;
   }

@@ -73,7 +73,7 @@ public final class ByteWriter {
   /** Appends a two-byte length, which is big-endian, and the text in UTF-8. */
   public ByteWriter putShortText(String text) {
     byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-    Check.that(encoded.length < 1 << 16, "a text of %s bytes is too long", encoded.length);
+    Check.that(encoded.length < 1 << 16, "string is too long: %s bytes", encoded.length);
     return putByte(encoded.length >>> 8).putByte(encoded.length).putRaw(encoded);
   }
 

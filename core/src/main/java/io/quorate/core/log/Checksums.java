@@ -50,7 +50,7 @@ public final class Checksums {
     try {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has " + algorithm, e);
+      throw new IllegalStateException("required digest algorithm is unavailable: " + algorithm, e);
     }
   }
 }

@@ -76,9 +76,13 @@ public final class Entry {
       int count,
       long timeNanos,
       ChainHash parent) {
-    Check.that(frame.length >= HEADER_BYTES, "frame of %s bytes has no room", frame.length);
-    Check.that(slot >= 1 && epoch >= 0, "slot %s, epoch %s", slot, epoch);
-    Check.that(firstIndex >= 1 && count >= 0, "first index %s, count %s", firstIndex, count);
+    Check.that(
+        frame.length >= HEADER_BYTES,
+        "frame of %s bytes is shorter than the entry header",
+        frame.length);
+    Check.that(slot >= 1 && epoch >= 0, "invalid slot %s or epoch %s", slot, epoch);
+    Check.that(
+        firstIndex >= 1 && count >= 0, "invalid first index %s or count %s", firstIndex, count);
     frame[0] = VERSION;
     frame[KIND_AT] = (byte) kind.number();
     Bytes.putInt(frame, BODY_LENGTH_AT, frame.length - HEADER_BYTES);
@@ -126,7 +130,7 @@ public final class Entry {
       throw new CorruptEntry(
           "entry body has "
               + (frame.length - HEADER_BYTES)
-              + " bytes, its header says "
+              + " bytes, but its header specifies "
               + bodyLength);
     }
     long slot = Bytes.getLong(frame, SLOT_AT);
@@ -140,7 +144,8 @@ public final class Entry {
       throw new CorruptEntry("checksum of the entry header does not match");
     }
     if (frame[0] != VERSION) {
-      throw new CorruptEntry("entry format " + frame[0] + " is unknown, this release reads 1");
+      throw new CorruptEntry(
+          "entry format " + frame[0] + " is unknown; this release reads format 1");
     }
     EntryKind kind = EntryKind.ofNumber(frame[KIND_AT]);
     if (kind == null) {

@@ -30,7 +30,7 @@ public final class EntryHeader {
    */
   public static EntryHeader decode(byte[] bytes) throws CorruptEntry {
     if (bytes.length != Entry.HEADER_BYTES) {
-      throw new CorruptEntry("copy of a header has " + bytes.length + " bytes");
+      throw new CorruptEntry("header copy has an invalid length: " + bytes.length + " bytes");
     }
     EntryKind kind = Entry.checkedKind(bytes);
     if (!ChainHash.of(bytes, 0, Entry.HASH_AT).equals(ChainHash.read(bytes, Entry.HASH_AT))) {

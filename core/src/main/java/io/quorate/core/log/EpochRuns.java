@@ -37,7 +37,11 @@ public final class EpochRuns {
   public void restore(DurableState state) {
     EpochRuns found = state.epochs();
     reset(state.base());
-    Check.that(found.baseSlot == baseSlot, "runs begin at %s, log at %s", found.baseSlot, baseSlot);
+    Check.that(
+        found.baseSlot == baseSlot,
+        "epoch runs start at slot %s, but the log starts at %s",
+        found.baseSlot,
+        baseSlot);
     for (long slot = baseSlot + 1; slot <= found.lastSlot; slot++) {
       append(slot, found.epochAt(slot));
     }
@@ -61,7 +65,8 @@ public final class EpochRuns {
   /** Records the entry that follows the last one. */
   public void append(long slot, long epoch) {
     Check.that(slot == lastSlot + 1, "slot %s does not follow %s", slot, lastSlot);
-    Check.that(epoch >= lastEpoch(), "epoch %s at slot %s goes back", epoch, slot);
+    Check.that(
+        epoch >= lastEpoch(), "epoch %s at slot %s is lower than the previous epoch", epoch, slot);
     if (size == 0 || epochs[size - 1] != epoch) {
       if (size == epochs.length) {
         firstSlots = Arrays.copyOf(firstSlots, size * 2);
@@ -90,7 +95,7 @@ public final class EpochRuns {
 
   /** Returns the first slot after the base that has the same epoch as {@code slot}. */
   public long firstSlotOfRun(long slot) {
-    Check.that(slot > baseSlot && slot <= lastSlot, "slot %s has no run", slot);
+    Check.that(slot > baseSlot && slot <= lastSlot, "slot %s is not in any epoch run", slot);
     return Math.max(firstSlots[runOf(slot)], baseSlot + 1);
   }
 

@@ -48,7 +48,7 @@ public final class LogTail implements LogView {
     long end = state.epochs().lastSlot();
     if (state.tail().isEmpty()) {
       boolean known = end == state.base().slot() || !state.faulty().isEmpty();
-      Check.that(known, "no entry of a log that ends at %s", end);
+      Check.that(known, "the recovered tail is empty, but the log ends at slot %s", end);
       reset(new LogBase(head.slot(), head.epoch(), head.hash()));
     } else {
       Entry oldest = state.tail().getFirst();
@@ -56,7 +56,8 @@ public final class LogTail implements LogView {
       reset(new LogBase(before, state.epochs().epochAt(before), oldest.parentHash()));
     }
     state.tail().forEach(this::append);
-    Check.that(last == end, "tail ends at %s, log at %s", last, end);
+    Check.that(
+        last == end, "the recovered tail ends at slot %s, but the log ends at %s", last, end);
   }
 
   @Override
@@ -88,7 +89,10 @@ public final class LogTail implements LogView {
   public void append(Entry entry) {
     Check.that(entry.slot() == last + 1, "slot %s does not follow %s", entry.slot(), last);
     Check.that(
-        entry.parentHash().equals(lastHash), "chain breaks at %s, behind %s", entry, lastHash);
+        entry.parentHash().equals(lastHash),
+        "hash chain breaks at %s: expected parent hash %s",
+        entry,
+        lastHash);
     if (last - first + 1 == ring.length) {
       grow();
     }
@@ -103,10 +107,10 @@ public final class LogTail implements LogView {
    * entry, which need not be in the window.
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
-    Check.that(slot <= last + 1, "cannot truncate from %s, the last is %s", slot, last);
+    Check.that(slot <= last + 1, "cannot truncate from slot %s: last slot is %s", slot, last);
     while (last >= slot && last >= first) {
       Entry entry = ring[at(last)];
-      Check.that(entry != null, "hole at slot %s", last);
+      Check.that(entry != null, "missing entry at slot %s", last);
       if (entry != null) {
         bytes -= entry.sizeBytes();
       }

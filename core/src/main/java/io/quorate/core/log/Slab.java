@@ -91,7 +91,10 @@ public final class Slab {
 
     /** Moves before the first record of an entry whose body was verified. */
     public Cursor reset(Entry entry) {
-      Check.that(entry.kind() == EntryKind.COMMANDS, "entry at slot %s has no slab", entry.slot());
+      Check.that(
+          entry.kind() == EntryKind.COMMANDS,
+          "entry at slot %s is not a command batch",
+          entry.slot());
       bytes = entry.frame();
       next = Entry.HEADER_BYTES;
       return this;
@@ -103,11 +106,12 @@ public final class Slab {
         return false;
       }
       at = next;
-      Check.that(at + RECORD_HEADER_BYTES <= bytes.length, "record header beyond the slab");
+      Check.that(at + RECORD_HEADER_BYTES <= bytes.length, "record header extends beyond the slab");
       int room = bytes.length - at - RECORD_HEADER_BYTES;
       int length = payloadBytes();
       // Compare with the remaining bytes, because offset + length could overflow.
-      Check.that(length >= 0 && length <= room, "record of %s bytes beyond the slab", length);
+      Check.that(
+          length >= 0 && length <= room, "record of %s bytes extends beyond the slab", length);
       next = at + RECORD_HEADER_BYTES + length;
       return true;
     }

@@ -83,7 +83,11 @@ public final class WriteQueue {
    * none was pending.
    */
   public long done(long token) {
-    Check.that(token <= lastToken, "write %s was never begun, the last is %s", token, lastToken);
+    Check.that(
+        token <= lastToken,
+        "unknown write token %s; the last issued token is %s",
+        token,
+        lastToken);
     long reached = 0;
     while (!pending.isEmpty() && pending.getFirst().token <= token) {
       reached = Math.max(reached, pending.removeFirst().lastSlot);

@@ -31,7 +31,8 @@ public record Firing(long dueNanos, Origin origin) {
    */
   public static Firing decode(byte[] bytes) {
     if (bytes.length != BYTES) {
-      throw new IllegalArgumentException("the firing of a timer has " + bytes.length + " bytes");
+      throw new IllegalArgumentException(
+          "timer command has an invalid length: " + bytes.length + " bytes");
     }
     return new Firing(
         Bytes.getLong(bytes, 0), new Origin(Bytes.getLong(bytes, 8), Bytes.getInt(bytes, 16)));

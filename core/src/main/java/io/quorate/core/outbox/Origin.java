@@ -46,7 +46,9 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
       // Reported below.
     }
     throw new IllegalArgumentException(
-        "\"" + text + "\" names no effect: they look like 4711.0, see admin effects list");
+        "invalid effect id \""
+            + text
+            + "\". Use an id such as 4711.0 from quorate admin effects list");
   }
 
   ByteWriter writeTo(ByteWriter out) {

@@ -275,7 +275,7 @@ public final class OutboxRunner implements Actor {
               public void done(byte @Nullable [] answer) {
                 if (answer != null && answer.length > answerBytesMax) {
                   failed(
-                      "the answer has %s bytes, more than the %s of a command"
+                      "the handler's result has %s bytes, which exceeds the command limit of %s"
                           .formatted(answer.length, answerBytesMax),
                       false);
                 } else {

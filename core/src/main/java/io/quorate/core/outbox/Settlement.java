@@ -81,7 +81,7 @@ public sealed interface Settlement {
           case Numbers.DIED -> new Died(origin, in.getInt(), in.getText());
           case Numbers.AGAIN -> new Again(origin);
           case Numbers.DROPPED -> new Dropped(origin);
-          default -> throw new IllegalArgumentException("settlement " + number + " is unknown");
+          default -> throw new IllegalArgumentException("unknown effect outcome type " + number);
         };
     in.end();
     return settlement;

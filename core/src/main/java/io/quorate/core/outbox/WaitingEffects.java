@@ -40,7 +40,7 @@ public final class WaitingEffects {
     if (all.size() >= MAX) {
       throw new IllegalStateException(MAX + " effects wait, the most that may");
     }
-    Check.that(all.put(effect.origin(), effect) == null, "an effect is there already");
+    Check.that(all.put(effect.origin(), effect) == null, "duplicate effect id");
     if (!effect.dead()) {
       alive.add(effect.origin());
       enter(effect);
@@ -111,7 +111,7 @@ public final class WaitingEffects {
 
   private void unready(WaitingEffect effect) {
     TreeSet<WaitingEffect> ofType = ready(effect);
-    Check.that(ofType.remove(effect), "the first of a line was not ready");
+    Check.that(ofType.remove(effect), "the head of an effect queue is missing from the ready set");
     if (ofType.isEmpty()) {
       ready.remove(effect.effect().type());
     }
@@ -123,7 +123,7 @@ public final class WaitingEffects {
 
   private static <T> T there(@Nullable T part) {
     if (part == null) {
-      throw new InvariantViolation("a line has an effect that is gone");
+      throw new InvariantViolation("an effect queue refers to a removed effect");
     }
     return part;
   }

@@ -61,8 +61,8 @@ public interface Backend {
     public static CannotRecover whileRecovering(NodeId self) {
       return new CannotRecover(
           self
-              + " has lost data and has not finished recovering it, so its log cannot be trusted:"
-              + " choose another survivor, or restore a backup");
+              + " has lost data and has not finished recovering it, so its log cannot be "
+              + "trusted. Choose another survivor, or restore a backup");
     }
 
     /** Creates an exception whose message gives the reason and an alternative. */
@@ -79,8 +79,7 @@ public interface Backend {
    * @throws CannotRecover if the protocol cannot recover such a replica
    */
   default byte[] afterLostDisk(int members) throws CannotRecover {
-    throw new CannotRecover(
-        "backend = " + name() + " cannot bring back a replica whose disk is lost");
+    throw new CannotRecover("backend = " + name() + " does not support recovery from a lost disk");
   }
 
   /**
@@ -91,7 +90,7 @@ public interface Backend {
    * @throws CannotRecover if the protocol keeps no such state on the replica's disk
    */
   default byte[] afterRestore(LogBase base, long epoch) throws CannotRecover {
-    throw new CannotRecover("backend = " + name() + " cannot begin with a backup");
+    throw new CannotRecover("backend = " + name() + " does not support restoring a backup");
   }
 
   /**
@@ -111,7 +110,7 @@ public interface Backend {
    */
   default Alone alone(NodeId self, DurableState found) throws CannotRecover {
     throw new CannotRecover(
-        "backend = " + name() + " needs no majority of replicas: start any of them");
+        "backend = " + name() + " needs no majority of replicas. Start any replica instead");
   }
 
   /**

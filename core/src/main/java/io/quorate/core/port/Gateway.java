@@ -107,7 +107,10 @@ public interface Gateway {
 
   /** Sends a request about the given subject. */
   default void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
-    sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, "nothing is known here of " + subject));
+    sink.refused(
+        tag,
+        Refusal.of(
+            RefusalCode.UNSUPPORTED, "this gateway does not support requests for " + subject));
     sink.flush();
   }
 

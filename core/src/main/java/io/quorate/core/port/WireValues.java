@@ -28,7 +28,7 @@ public final class WireValues {
    */
   public static long notNegative(long value, String what) throws MalformedMessage {
     if (value < 0) {
-      throw new MalformedMessage("a " + what + " is negative: " + value);
+      throw new MalformedMessage(what + " is negative: " + value);
     }
     return value;
   }

@@ -17,17 +17,17 @@ public final class Forgotten {
    * @param there describes what the leader has at that slot instead
    */
   public static String at(long slot, long epochHere, NodeId leader, String there) {
-    return "the others have lost acknowledged writes: the entry at slot "
+    return "other replicas have lost acknowledged writes: the entry at slot "
         + slot
         + " of epoch "
         + epochHere
-        + " was committed, and leader "
+        + " was committed, but leader "
         + leader
         + " has "
         + there
-        + "; members must have come back without their newest files. This replica has the writes,"
-        + " and keeps out to keep them: put the newest folders of the other members back; or, to"
-        + " accept the loss, move this one's away and bring it back by \"quorate recover"
-        + " --amnesia\"";
+        + ". They must have restarted with outdated files. This replica stays out of "
+        + "the group to preserve the writes. Restore the latest data directories of "
+        + "the other members. To accept the loss instead, move this replica's "
+        + "directory away and run \"quorate recover --amnesia\"";
   }
 }

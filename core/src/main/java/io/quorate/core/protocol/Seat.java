@@ -27,7 +27,7 @@ public record Seat(
   public Seat {
     Check.that(
         members.stream().sorted().toList().equals(members),
-        "members %s, not ascending",
+        "members must be in ascending order: %s",
         members,
         0);
   }

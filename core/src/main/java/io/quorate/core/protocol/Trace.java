@@ -14,7 +14,7 @@ public sealed interface Trace {
   record Ignored(NodeId from, String message, String why) implements Trace {
     @Override
     public String toString() {
-      return "ignored " + message + " of " + from + ": " + why;
+      return "ignored " + message + " from " + from + ": " + why;
     }
   }
 

@@ -100,10 +100,11 @@ public final class AdaptiveTimeout {
   /** Describes the current timeout and the reason for any increase. */
   public String describe(Now now) {
     long min = minNanos(now);
-    String range = min / 1_000_000 + " to " + maxNanos(now) / 1_000_000 + " ms of silence";
+    String range =
+        "election timeout " + min / 1_000_000 + " to " + maxNanos(now) / 1_000_000 + " ms";
     return min == minNanos
         ? range
-        : range + ": signs of life came up to " + lateNanos / 1_000_000 + " ms late";
+        : range + " (heartbeats were up to " + lateNanos / 1_000_000 + " ms late)";
   }
 
   private void fade(long nowNanos) {

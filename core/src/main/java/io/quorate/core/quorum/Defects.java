@@ -19,7 +19,8 @@ public final class Defects {
     out.halt(
         "the log begins after slot "
             + state.base().slot()
-            + ", but no snapshot holds what was before; restore the replica's data or replace it");
+            + ", but no snapshot covers the earlier entries. Restore the replica's data, "
+            + "or replace the replica");
     return true;
   }
 
@@ -36,8 +37,8 @@ public final class Defects {
     out.halt(
         "the log is damaged at slot "
             + slots.get(0).slot()
-            + ", and a group of one has nobody to mend it from; restore the folder of this replica"
-            + " from a copy");
+            + ", and a single-voter group has no peer to repair it from. Restore this "
+            + "replica's data directory from a copy");
     return true;
   }
 }

@@ -24,13 +24,13 @@ public abstract class Follower {
     this.contactNanos = now.monotonicNanos();
   }
 
-  /** Returns the last slot up to which its log is durable and equal to the leader's. */
+  /** Returns the last slot up to which the follower's log is durable and matches the leader's. */
   public abstract long match();
 
   /** Returns one word for status reports, given the leader's last slot. */
   protected abstract String status(long lastSlot);
 
-  /** Returns false while its acknowledgements do not count for a commit. */
+  /** Returns false while the follower's acknowledgements do not count towards a commit. */
   protected boolean counts() {
     return true;
   }
@@ -40,7 +40,7 @@ public abstract class Follower {
     return node;
   }
 
-  /** Returns the highest heartbeat round that it has echoed. */
+  /** Returns the highest heartbeat round that the follower has acknowledged. */
   public final long round() {
     return round;
   }
@@ -50,17 +50,17 @@ public abstract class Follower {
     return contactNanos;
   }
 
-  /** Records a message from it. */
+  /** Records a message from the follower. */
   public final void heard(Now now) {
     contactNanos = now.monotonicNanos();
   }
 
-  /** Records that it has echoed a round. */
+  /** Records that the follower has acknowledged a heartbeat round. */
   public final void echoed(long echoedRound) {
     round = Math.max(round, echoedRound);
   }
 
-  /** Returns the snapshot that is being sent to it, or null. */
+  /** Returns the snapshot that is being sent to the follower, or null. */
   public final @Nullable SnapshotRef snapshot() {
     return transfer == null ? null : transfer.snapshot();
   }
@@ -88,7 +88,7 @@ public abstract class Follower {
       String messageName, String snapshotId, long nextOffset, Now now, Effects out) {
     heard(now);
     if (transfer == null || !transfer.onAck(snapshotId, nextOffset, now, out)) {
-      out.trace(new Trace.Ignored(node, messageName, "no such chunk is awaited"));
+      out.trace(new Trace.Ignored(node, messageName, "unexpected snapshot chunk acknowledgement"));
     }
   }
 

@@ -74,7 +74,7 @@ public final class ForwardedReads {
       if (left >= 0) {
         out.answer(readId, commit, now.monotonicNanos() + left);
       } else {
-        String late = "the leader was not heard within " + bounded.maxStaleness();
+        String late = "no contact with the leader within " + bounded.maxStaleness();
         out.rejectRead(readId, new Refusal(RefusalCode.NOT_READY, leader, late));
       }
     } else if (leader == null) {
@@ -169,7 +169,9 @@ public final class ForwardedReads {
 
   /** Rejects all waiting reads because this replica is becoming the leader. */
   public void refuseAll(Effects out) {
-    Refusal why = Refusal.of(RefusalCode.NOT_READY, "this replica was just elected; ask again");
+    Refusal why =
+        Refusal.of(
+            RefusalCode.NOT_READY, "this replica has just become the leader; retry the read");
     for (List<Waiting> reads : List.of(asked, queued)) {
       for (Waiting read : reads) {
         out.rejectRead(read.readId, why);

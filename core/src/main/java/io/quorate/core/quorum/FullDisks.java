@@ -63,9 +63,7 @@ final class FullDisks {
     withoutRoom =
         enough || others.isEmpty()
             ? ""
-            : "too few disks of the group have room, full are those of "
-                + others
-                + ": free some space there";
+            : "no quorum has free disk space. Free some space on " + others;
   }
 
   /** Returns true if the member's disk is full. */

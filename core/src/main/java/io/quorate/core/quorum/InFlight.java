@@ -36,7 +36,8 @@ public final class InFlight {
 
   /** Records a sent message. */
   public void add(long lastSlot, long sizeBytes) {
-    Check.that(count < lastSlots.length, "%s messages are in flight already", count);
+    Check.that(
+        count < lastSlots.length, "the replication window is full: %s messages in flight", count);
     int at = (first + count) % lastSlots.length;
     lastSlots[at] = lastSlot;
     sizes[at] = sizeBytes;

@@ -89,7 +89,7 @@ public final class LeaderDuties<F extends Follower> {
         || log.last() - log.commit() >= 2L * settings.batchesInFlightMax()) {
       out.reject(
           proposal,
-          Refusal.of(RefusalCode.OVERLOADED, "too many batches wait for a quorum of disks"));
+          Refusal.of(RefusalCode.OVERLOADED, "too many batches are waiting to be committed"));
     } else {
       protocol.propose(proposal, now, out);
     }
@@ -184,7 +184,7 @@ public final class LeaderDuties<F extends Follower> {
   }
 
   /**
-   * Tells the successor to take over once it has the whole log. Call this after each
+   * Asks the successor to take over once it has the whole log. Call this after each
    * acknowledgement. Rule: Drop the lease with a handover.
    */
   public void advanceTransfer(Effects out) {
@@ -197,7 +197,7 @@ public final class LeaderDuties<F extends Follower> {
     }
   }
 
-  /** Returns the replica that was told to take over, or null. */
+  /** Returns the replica that was asked to take over, or null. */
   public @Nullable NodeId successor() {
     return transfer.successor();
   }

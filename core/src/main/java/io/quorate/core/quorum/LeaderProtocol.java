@@ -33,13 +33,13 @@ public interface LeaderProtocol {
    */
   void sendHeartbeats(long pauseNanos, Now now, Effects out);
 
-  /** Tells a follower that its read may be served from any state that has applied the slot. */
+  /** Notifies a follower that its read may be served from any state that has applied the slot. */
   void answerRead(NodeId follower, long requestId, long slot, Effects out);
 
   /** Returns the followers that may take over. Among equally good ones, the first is chosen. */
   List<NodeId> successors();
 
-  /** Tells a successor that has the whole log to take over. */
+  /** Asks a successor that has the whole log to take over. */
   void transferTo(NodeId successor, Effects out);
 
   /** Returns false while the protocol forbids new entries. */

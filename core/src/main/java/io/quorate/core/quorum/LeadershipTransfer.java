@@ -54,7 +54,7 @@ final class LeadershipTransfer {
     NodeId next = target;
     return next == null
         ? null
-        : new Refusal(RefusalCode.NOT_LEADER, next, "leadership is being handed over to " + next);
+        : new Refusal(RefusalCode.NOT_LEADER, next, "leadership is being transferred to " + next);
   }
 
   /**
@@ -70,7 +70,8 @@ final class LeadershipTransfer {
     }
     if (isRunning()) {
       out.adminDone(
-          request, Refusal.of(RefusalCode.OVERLOADED, "leadership is being handed over already"));
+          request,
+          Refusal.of(RefusalCode.OVERLOADED, "a leadership transfer is already in progress"));
       return false;
     }
     return true;
@@ -97,26 +98,28 @@ final class LeadershipTransfer {
    * @param request the operator's request id, {@link #UNASKED} or {@link #LEAVING}
    */
   void begin(NodeId to, long request, Now now, Effects out) {
-    Check.that(target == null, "a second handover is begun");
+    Check.that(target == null, "a leadership transfer is already in progress");
     target = to;
     requestId = request;
     untilNanos = now.monotonicNanos() + patienceNanos;
     told = false;
-    out.trace(new Trace.Noted(rule, "handing leadership over to " + to));
+    out.trace(new Trace.Noted(rule, "transferring leadership to " + to));
   }
 
-  /** Returns the target if it has not yet been told to take over, otherwise null. */
+  /** Returns the target if it has not yet been asked to take over, otherwise null. */
   @Nullable NodeId awaited() {
     return told ? null : target;
   }
 
-  /** Records that the target has caught up and is being told to take over. */
+  /** Records that the target has caught up and is being asked to take over. */
   void tell() {
-    Check.that(target != null && !told, "the target of a handover is told once");
+    Check.that(
+        target != null && !told,
+        "the leadership transfer has no target, or the target was already notified");
     told = true;
   }
 
-  /** Returns the target if it has been told to take over, otherwise null. */
+  /** Returns the target if it has been asked to take over, otherwise null. */
   @Nullable NodeId successor() {
     return told ? target : null;
   }
@@ -131,13 +134,13 @@ final class LeadershipTransfer {
     if (late == null || now.monotonicNanos() < untilNanos) {
       return false;
     }
-    // A target that was told to take over may still do so.
+    // A target that was asked to take over may still do so.
     RefusalCode code = told ? RefusalCode.INDETERMINATE : RefusalCode.NOT_READY;
     target = null;
     told = false;
-    out.trace(new Trace.Noted(rule, late + " did not take over in time"));
+    out.trace(new Trace.Noted(rule, "leadership transfer to " + late + " timed out"));
     if (requestId >= 0) {
-      out.adminDone(requestId, Refusal.of(code, late + " did not take over in time"));
+      out.adminDone(requestId, Refusal.of(code, "leadership transfer to " + late + " timed out"));
     }
     return requestId == UNASKED;
   }
@@ -149,7 +152,8 @@ final class LeadershipTransfer {
           requestId,
           told
               ? null
-              : Refusal.of(RefusalCode.NOT_READY, "leadership was lost before it was handed over"));
+              : Refusal.of(
+                  RefusalCode.NOT_READY, "leadership was lost before the transfer completed"));
     }
     target = null;
     told = false;

@@ -53,7 +53,11 @@ public final class LogCompactor {
     loadId = 0;
     if (!entries.isEmpty() && loadingCut > log.base().slot()) {
       Entry at = entries.get(0);
-      Check.that(at.slot() == loadingCut, "loaded slot %s for cut %s", at.slot(), loadingCut);
+      Check.that(
+          at.slot() == loadingCut,
+          "loaded slot %s for compaction, expected slot %s",
+          at.slot(),
+          loadingCut);
       log.entries().compactThrough(new LogBase(at.slot(), at.epoch(), at.hash()));
     }
     return true;

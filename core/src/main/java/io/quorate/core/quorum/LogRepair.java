@@ -102,7 +102,7 @@ public final class LogRepair {
       }
     }
     if (!repaired.isEmpty()) {
-      out.trace(new Trace.Noted(rule, repaired.size() + " damaged entries are put back"));
+      out.trace(new Trace.Noted(rule, "repaired " + repaired.size() + " damaged entries"));
       turn--; // The same voter may have more.
       deadlineNanos = now.monotonicNanos();
     }

@@ -63,17 +63,19 @@ final class MembershipChange {
   @Nullable Refusal refusal(ChangeRequest wanted, boolean ready, Now now) {
     if (!ready) {
       return Refusal.of(
-          RefusalCode.OVERLOADED, "the leader has just begun, or is about to end; try again");
+          RefusalCode.OVERLOADED, "the leader was just elected or is stepping down; try again");
     }
     Configuration current = leader.configurations().current();
     if (!isCommitted()) {
       return Refusal.of(
-          RefusalCode.OVERLOADED, "the last change of the members is not committed yet; try again");
+          RefusalCode.OVERLOADED, "the previous membership change is not committed yet; try again");
     }
     if (wanted.from() != null && !current.equals(wanted.from())) {
       return Refusal.of(
           RefusalCode.UNSUPPORTED,
-          "the members have changed meanwhile, they are " + current + "; look again");
+          "the membership changed concurrently and is now "
+              + current
+              + ". Review it and try again");
     }
     String objection =
         ChangeRules.objection(

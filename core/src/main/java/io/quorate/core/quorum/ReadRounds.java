@@ -26,7 +26,7 @@ final class ReadRounds {
   /** Sends the protocol's reply to a forwarded read. */
   interface Answers {
     /**
-     * Tells {@code asker} that its read may be served from any state that has applied {@code slot}.
+     * Notifies a follower that its read may be served from any state that has applied {@code slot}.
      */
     void answer(NodeId asker, long requestId, long slot, Effects out);
   }
@@ -128,7 +128,11 @@ final class ReadRounds {
    * Records that a majority has echoed round {@code reached}, and answers the reads waiting for it.
    */
   void confirm(long reached, Effects out) {
-    Check.that(reached <= round, "round %s was echoed, the last is %s", reached, round);
+    Check.that(
+        reached <= round,
+        "heartbeat round %s was acknowledged, but the last round sent is %s",
+        reached,
+        round);
     confirmed = Math.max(confirmed, reached);
     if (flying.isEmpty() || confirmed < flyingRound) {
       return;

@@ -111,7 +111,9 @@ public final class RequestRouter {
   public void onReadReply(
       NodeId from, String messageName, long requestId, long slot, Now now, Effects out) {
     if (!reads.onReply(from, requestId, slot, now, out)) {
-      out.trace(new Trace.Ignored(from, messageName, "the question was repeated or given up"));
+      out.trace(
+          new Trace.Ignored(
+              from, messageName, "the read request was already retried or abandoned"));
     }
   }
 

@@ -89,7 +89,7 @@ public final class SnapshotInstaller {
       return;
     }
     if (!commitIfCovered(snapshot, applied, out)) {
-      out.trace(new Trace.Noted(rule, "the log now begins behind " + snapshot));
+      out.trace(new Trace.Noted(rule, "the log now starts after " + snapshot));
       if (snapshot.slot() > log.commit()) {
         log.beginBehind(snapshot);
       }

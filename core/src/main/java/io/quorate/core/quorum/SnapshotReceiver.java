@@ -83,7 +83,7 @@ public final class SnapshotReceiver {
     SnapshotRef snapshot = written.snapshot();
     SnapshotRef current = receiving;
     if (current == null || !current.equals(snapshot)) {
-      out.trace(new Trace.Noted(rule, snapshot + " is no longer received"));
+      out.trace(new Trace.Noted(rule, "the transfer of " + snapshot + " was abandoned"));
       return null;
     }
     writing = false;

@@ -51,7 +51,7 @@ public abstract class VolatileState {
   protected final void changePhase(boolean leading, @Nullable NodeId nextLeader, String why) {
     Check.that(
         leading == self.equals(nextLeader),
-        "leader %s does not fit the phase: %s",
+        "leader %s is inconsistent with the new phase: %s",
         "" + nextLeader,
         why);
     leader = nextLeader;

@@ -99,7 +99,7 @@ public final class ForcedStart {
     if (aside != null || !membership.isMember()) {
       throw new Backend.CannotRecover(
           self
-              + " takes no part in its group"
+              + " is excluded from its group"
               + (aside == null ? "" : ": " + aside)
               + ". Choose another survivor, or restore a backup");
     }
@@ -107,7 +107,7 @@ public final class ForcedStart {
     DurableState found = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
     if (isAlone(self, membership, found)) {
       throw new Backend.CannotRecover(
-          self + " is the only member already: start it with quorate serve");
+          self + " is already the only member. Start it with quorate serve");
     }
     if (!found.faulty().isEmpty()
         || !found.headCertain()
@@ -115,15 +115,16 @@ public final class ForcedStart {
       throw new Backend.CannotRecover(
           "the log of "
               + self
-              + " is damaged, and no peer is left to repair it: choose another survivor, or restore"
-              + " a backup");
+              + " is damaged, and no peer is left to repair it. Choose another survivor, or"
+              + " restore a backup");
     }
     return new ForcedStart(backend, self, membership, log, found, nowSecond);
   }
 
   /**
-   * The record of the members is not enough: it is ahead of the log after an interrupted recovery,
-   * and behind it while a second voter is being added.
+   * Returns true if this replica is already the only voter. The members file alone cannot show
+   * that: it is ahead of the log after an interrupted recovery, and behind it while a second voter
+   * is being added.
    */
   private static boolean isAlone(NodeId self, Membership membership, DurableState found) {
     List<NodeId> only = List.of(self);

@@ -80,6 +80,6 @@ public final class LoggingObserver implements Observer {
 
   @Override
   public void onStandAside(String reason) {
-    LOG.error("{} takes no part in its group: {}", who, reason);
+    LOG.error("{} is excluded from its group: {}", who, reason);
   }
 }

@@ -23,7 +23,7 @@ public final class ExpireSessions {
   public static long decode(byte[] payload) {
     if (payload.length != Long.BYTES) {
       throw new IllegalArgumentException(
-          "expiry has " + payload.length + " bytes, not " + Long.BYTES);
+          "session expiry command has " + payload.length + " bytes, expected " + Long.BYTES);
     }
     return Bytes.getLong(payload, 0);
   }

@@ -112,11 +112,14 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   public static OpenSession decode(byte[] payload) {
     if (payload.length != BYTES) {
       throw new IllegalArgumentException(
-          "opening of a session has " + payload.length + " bytes, not " + BYTES);
+          "open-session request has " + payload.length + " bytes, expected " + BYTES);
     }
     if (payload[0] != VERSION) {
       throw new IllegalArgumentException(
-          "opening of a session has format " + payload[0] + ", this release reads " + VERSION);
+          "open-session request has format "
+              + payload[0]
+              + ", but this release reads format "
+              + VERSION);
     }
     return new OpenSession(
         new Nonce(Bytes.getLong(payload, NONCE_AT), Bytes.getLong(payload, 16)),
@@ -129,7 +132,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
     boolean hasGroup = result.length == RESULT_BYTES + Long.BYTES;
     if (result.length != RESULT_BYTES && !hasGroup) {
       throw new IllegalArgumentException(
-          "result of an opening has " + result.length + " bytes, not " + RESULT_BYTES);
+          "open-session result has " + result.length + " bytes, expected " + RESULT_BYTES);
     }
     return new Opened(
         Bytes.getLong(result, 0),

@@ -67,23 +67,23 @@ final class SessionCodec {
 
   /** Decodes a session; throws {@link IllegalArgumentException} on anything malformed. */
   static Session decode(byte[] bytes, int generation) {
-    require(bytes.length >= HEADER_BYTES, "it is shorter than its header");
+    require(bytes.length >= HEADER_BYTES, "the header is truncated");
     long acknowledgedBelow = Bytes.getLong(bytes, 48);
     long highest = Bytes.getLong(bytes, 56);
-    require(acknowledgedBelow >= 1 && highest >= 0, "its window is negative");
-    require(highest - acknowledgedBelow < 1 << 30, "its window is too wide");
+    require(acknowledgedBelow >= 1 && highest >= 0, "invalid window bounds");
+    require(highest - acknowledgedBelow < 1 << 30, "the window is too wide");
     long id = Bytes.getLong(bytes, 0);
-    require(id >= 1, "its id is " + id);
+    require(id >= 1, "invalid session id " + id);
     Window window = new Window(acknowledgedBelow, Math.min(highest, acknowledgedBelow - 1));
     int at = HEADER_BYTES;
     long before = acknowledgedBelow - 1;
     for (int i = Bytes.getInt(bytes, 68); i > 0; i--) {
-      require(bytes.length - at >= ENTRY_BYTES, "a remembered command is cut off");
+      require(bytes.length - at >= ENTRY_BYTES, "a cached outcome is truncated");
       long sequence = Bytes.getLong(bytes, at);
       require(sequence > before && sequence <= highest, "sequence numbers are out of order");
       int length = Bytes.getInt(bytes, at + 28);
       int from = at + ENTRY_BYTES;
-      require(length >= 0 && length <= bytes.length - from, "a result is cut off");
+      require(length >= 0 && length <= bytes.length - from, "a result is truncated");
       window.put(
           sequence,
           keptOf(Bytes.getInt(bytes, at + 24)),
@@ -94,8 +94,8 @@ final class SessionCodec {
       before = sequence;
       at = from + length;
     }
-    require(at == bytes.length, "bytes follow its end");
-    require(window.highest() == highest, "its highest command is missing");
+    require(at == bytes.length, "trailing bytes after the last outcome");
+    require(window.highest() == highest, "the outcome of the highest sequence number is missing");
     return new Session(
         id,
         Bytes.getLong(bytes, 8),
@@ -117,7 +117,7 @@ final class SessionCodec {
       case 1 -> Kept.RESULT;
       case 2 -> Kept.FAILURE;
       case 3 -> Kept.FACT;
-      default -> throw new IllegalArgumentException("remembered command of kind " + number);
+      default -> throw new IllegalArgumentException("unknown cached outcome type " + number);
     };
   }
 

@@ -46,7 +46,7 @@ final class SessionMap {
   }
 
   void add(Session session) {
-    Check.that(session.id >= 1, "session id %s", session.id);
+    Check.that(session.id >= 1, "invalid session id %s", session.id);
     if ((size + 1) * 2 > ids.length) {
       grow();
     }

@@ -158,7 +158,10 @@ public final class SessionTable {
 
   /** Decides whether to execute a session command, by the rules in the class documentation. */
   public Verdict begin(long session, long sequence, long acknowledgedBelow, long timeNanos) {
-    Check.that(executing == null, "a command of session %s began within another", session);
+    Check.that(
+        executing == null,
+        "a command of session %s started while another command is executing",
+        session);
     int position = sessions.find(session);
     if (position < 0) {
       return Verdict.SESSION_EXPIRED;
@@ -350,7 +353,7 @@ public final class SessionTable {
   public static SessionTable ofHeader(byte[] header) {
     if (header.length != HEADER_BYTES) {
       throw new IllegalArgumentException(
-          "header of the session table has " + header.length + " bytes, not " + HEADER_BYTES);
+          "session table header has " + header.length + " bytes, expected " + HEADER_BYTES);
     }
     SessionTable table =
         new SessionTable(
@@ -402,7 +405,7 @@ public final class SessionTable {
   private void finish(Kept what, long index, long epoch, byte[] result) {
     Session row = executing;
     if (row == null) {
-      throw new IllegalStateException("no command of a session is being executed");
+      throw new IllegalStateException("no session command is executing");
     }
     row.window.put(executingSequence, what, index, epoch, result, limits.keptBytesMax());
     executing = null;
@@ -423,7 +426,10 @@ public final class SessionTable {
   private void drop(Session row) {
     sessions.remove(row.id);
     Long named = byNonce.remove(row.nonce);
-    Check.that(named != null && named == row.id, "nonce of session %s named another", row.id);
+    Check.that(
+        named != null && named == row.id,
+        "the nonce of session %s maps to a different session",
+        row.id);
     updateIdentity(row);
   }
 

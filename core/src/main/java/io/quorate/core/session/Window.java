@@ -153,7 +153,7 @@ final class Window {
 
   private int capacityFor(long sequence) {
     long needed = Math.max(CAPACITY_MIN, sequence - acknowledgedBelow + 1);
-    Check.that(needed <= 1 << 30, "window of %s sequence numbers", needed);
+    Check.that(needed <= 1 << 30, "session window is too large: %s sequence numbers", needed);
     int floor = Integer.highestOneBit((int) needed);
     return floor == needed ? floor : floor << 1;
   }

@@ -45,15 +45,15 @@ public record SnapshotHeader(
       throw new CorruptSnapshot(
           "snapshot "
               + ref.id()
-              + " should be of slot "
+              + " does not match its reference in position, time or configuration: expected"
+              + " slot "
               + ref.slot()
-              + ", H "
+              + " with hash "
               + ref.hash()
-              + "; its content is of slot "
+              + ", found slot "
               + slot
-              + ", H "
-              + hash
-              + " or differs in epoch, index, time or configuration");
+              + " with hash "
+              + hash);
     }
   }
 

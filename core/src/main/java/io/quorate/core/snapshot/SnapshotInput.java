@@ -37,21 +37,21 @@ public final class SnapshotInput {
     this.in = in;
     byte[] start = exactly(16);
     if (!Arrays.equals(start, 0, 8, SnapshotOutput.MAGIC, 0, 8)) {
-      throw new CorruptSnapshot("the stream does not begin as a snapshot does");
+      throw new CorruptSnapshot("not a snapshot: invalid magic number");
     }
     format = Bytes.getInt(start, 8);
     if (format > SnapshotOutput.FORMAT_OUTBOX) {
       throw new SnapshotMismatch(
           "snapshot has format "
               + format
-              + ", this release reads "
+              + ", but this release reads up to format "
               + SnapshotOutput.FORMAT_OUTBOX
-              + ": start a release that reads format "
+              + ". Start a release that reads format "
               + format);
     }
     int length = Bytes.getInt(start, 12);
     if (format < 1 || length < 64 || length > HEADER_BYTES_MAX) {
-      throw new CorruptSnapshot("snapshot of format " + format + " with header of " + length);
+      throw new CorruptSnapshot("invalid snapshot header: format " + format + ", length " + length);
     }
     byte[] rest = exactly(length + 4);
     CRC32C crc = new CRC32C();
@@ -75,12 +75,13 @@ public final class SnapshotInput {
 
   /** Begins the next section; the stream must be closed before the next call. */
   public InputStream section(SnapshotSection section) throws IOException {
-    Check.that(open == null, "section %s begins within another", section.number());
-    Check.that(section.number() == sections + 1, "section %s is not next", section.number());
+    Check.that(
+        open == null, "cannot start section %s while another section is open", section.number());
+    Check.that(section.number() == sections + 1, "section %s is out of order", section.number());
     int number = Bytes.getInt(exactly(4), 0);
     if (number != section.number()) {
       throw new CorruptSnapshot(
-          "snapshot has section " + number + " where section " + section.number() + " should be");
+          "expected snapshot section " + section.number() + ", found section " + number);
     }
     sections++;
     Section begun = new Section();
@@ -93,10 +94,10 @@ public final class SnapshotInput {
     Check.that(open == null, "section %s is still open", sections);
     int number = Bytes.getInt(exactly(4), 0);
     if (number != SnapshotSection.END) {
-      throw new CorruptSnapshot("snapshot has section " + number + " where its end should be");
+      throw new CorruptSnapshot("expected the end of the snapshot, found section " + number);
     }
     if (in.read() != -1) {
-      throw new CorruptSnapshot("bytes follow the end of the snapshot");
+      throw new CorruptSnapshot("trailing bytes after the end of the snapshot");
     }
   }
 
@@ -104,7 +105,7 @@ public final class SnapshotInput {
     // readNBytes allocates incrementally, so a damaged length cannot cause a huge allocation.
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
-      throw new CorruptSnapshot("the snapshot is cut off");
+      throw new CorruptSnapshot("the snapshot is truncated");
     }
     return bytes;
   }
@@ -150,13 +151,13 @@ public final class SnapshotInput {
       byte[] start = exactly(8);
       int length = Bytes.getInt(start, 0);
       if (length < 0 || length > SnapshotOutput.BLOCK_BYTES_MAX) {
-        throw new CorruptSnapshot("block of " + length + " bytes in section " + sections);
+        throw new CorruptSnapshot("invalid block length " + length + " in section " + sections);
       }
       byte[] block = exactly(length);
       crc.update(block);
       if ((int) crc.getValue() != Bytes.getInt(start, 4)) {
         throw new CorruptSnapshot(
-            "checksum does not match in section " + sections + " behind byte " + total);
+            "checksum does not match in section " + sections + " after byte " + total);
       }
       total += length;
       if (length == 0) {

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
  */
 public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
   /**
-   * The refusal text while another snapshot is being written. The request can be retried
-   * afterwards.
+   * The refusal text while another snapshot is being written. Clients of all releases compare it to
+   * decide whether to retry, so it must not change.
    */
   public static final String UNDER_WAY = "a snapshot is being written already";
 
@@ -53,7 +53,7 @@ public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
      */
     public static Query decode(byte[] bytes) {
       if (bytes.length < FIXED_BYTES) {
-        throw new IllegalArgumentException("a question for a snapshot is cut off");
+        throw new IllegalArgumentException("snapshot request is truncated");
       }
       ByteBuffer in = ByteBuffer.wrap(bytes);
       long borrower = in.getLong();
@@ -87,7 +87,7 @@ public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
       long sizeBytes = in.getLong();
       int length = in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("the description of a snapshot is cut off");
+        throw new IllegalArgumentException("snapshot description is truncated");
       }
       byte[] sha256 = new byte[length];
       in.get(sha256);
@@ -95,7 +95,7 @@ public record SnapshotLoan(String id, long sizeBytes, byte[] sha256) {
       in.get(name);
       return new SnapshotLoan(new String(name, StandardCharsets.UTF_8), sizeBytes, sha256);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("the description of a snapshot is cut off", e);
+      throw new IllegalArgumentException("snapshot description is truncated", e);
     }
   }
 }

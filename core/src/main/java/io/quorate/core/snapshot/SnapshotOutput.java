@@ -86,8 +86,9 @@ public final class SnapshotOutput {
 
   /** Begins the next section; the stream must be closed before the next call. */
   public OutputStream section(SnapshotSection section) throws IOException {
-    Check.that(open == null, "section %s begins within another", section.number());
-    Check.that(section.number() == sections + 1, "section %s is not next", section.number());
+    Check.that(
+        open == null, "cannot start section %s while another section is open", section.number());
+    Check.that(section.number() == sections + 1, "section %s is out of order", section.number());
     out.write(new ByteWriter().putInt(section.number()).toBytes());
     sections++;
     Section begun = new Section();
@@ -98,7 +99,7 @@ public final class SnapshotOutput {
   /** Marks the snapshot as complete and flushes the underlying stream. */
   public void finish() throws IOException {
     Check.that(open == null, "section %s is still open", sections);
-    Check.that(sections == format + 1, "the snapshot has %s sections", sections);
+    Check.that(sections == format + 1, "unexpected number of snapshot sections: %s", sections);
     out.write(new ByteWriter().putInt(SnapshotSection.END).toBytes());
     out.flush();
   }

@@ -7,7 +7,7 @@ import io.quorate.core.verify.VerifyMessage.Request;
 import io.quorate.core.verify.VerifyMessage.Response;
 import org.jspecify.annotations.Nullable;
 
-/** One peer's part in the current round of a {@link MajorityCheck}. */
+/** Tracks one peer's response in the current round of a {@link MajorityCheck}. */
 final class Witness {
   private static final long RETRY_NANOS = 250_000_000;
 

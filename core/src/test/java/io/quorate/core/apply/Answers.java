@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes down what an applier answers, one line a command, and insists on their order. */
+/** Records an applier's replies, one line per command, and checks that they arrive in order. */
 final class Answers implements Applier.Replies {
   final List<String> lines = new ArrayList<>();
   private int next;
@@ -29,7 +29,7 @@ final class Answers implements Applier.Replies {
     lines.add(why.code() + " " + why.text());
   }
 
-  /** The answer to an opening, as {@link #lines} have it. */
+  /** Returns the result of opening a session, as it appears in {@link #lines}. */
   static String opened(long session, long ttlNanos) {
     byte[] result = OpenSession.encodeResult(session, ttlNanos);
     return new String(result, StandardCharsets.ISO_8859_1);
@@ -41,7 +41,7 @@ final class Answers implements Applier.Replies {
 
   private void expect(int ordinal) {
     if (ordinal != next++) {
-      throw new AssertionError("answer " + ordinal + " came where " + (next - 1) + " was due");
+      throw new AssertionError("expected reply " + (next - 1) + ", got reply " + ordinal);
     }
   }
 }

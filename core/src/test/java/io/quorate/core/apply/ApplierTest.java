@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ApplierTest {
   private static final QueryContext NOW = new At(0);
 
-  /** A time to ask at. */
+  /** A query context with a fixed time. */
   record At(long timeNanos) implements QueryContext {
     @Override
     public long index() {
@@ -71,7 +71,7 @@ class ApplierTest {
     assertThat(applier.deduplicated()).isZero();
   }
 
-  @Test // one nanosecond a command, so that no two have the same time
+  @Test // Each command adds one nanosecond, so timestamps are unique.
   void theContextGivesIndexEpochAndTimeOfEachCommand() {
     log.epoch = 6;
     log.plain("a").plain("context").plain("context");
@@ -83,7 +83,7 @@ class ApplierTest {
     assertThat(answers.last()).isEqualTo("4@6 4 6 1000003");
   }
 
-  @Test // independent of batching and of snapshots
+  @Test // Random numbers must not depend on batching or snapshots.
   void randomnessIsThatOfTheIndexAlone() {
     var other = new Tally();
     var alone = new Applier(GROUP, other, LIMITS);
@@ -116,7 +116,7 @@ class ApplierTest {
     log.epoch = 2;
     open(7);
     assertThat(answers.last())
-        .describedAs("the same session, and where it was opened")
+        .describedAs("a retry returns the original session and position")
         .isEqualTo("3@1 " + Answers.opened(3, TTL));
     assertThat(applier.sessions().size()).isEqualTo(1);
     assertThat(applier.sessions().has(3)).isTrue();
@@ -197,7 +197,8 @@ class ApplierTest {
     assertThat(answers.last()).startsWith("WINDOW_FULL command 10 of session 1");
     open(2);
     open(3);
-    assertThat(answers.last()).startsWith("SESSION_LIMIT the group holds 2 sessions");
+    assertThat(answers.last())
+        .startsWith("SESSION_LIMIT the group has reached its limit of 2 sessions");
   }
 
   @Test
@@ -241,7 +242,7 @@ class ApplierTest {
     assertThat(answers.last()).startsWith("SESSION_EXPIRED");
   }
 
-  @Test // re-validated at apply: what the leader saw when it proposed may be past
+  @Test // Expiry is checked again when applied, because the leader's view may be stale.
   void aSignOfLifeBeforeTheExpiryCounts() {
     long session = open(1);
     log.timeNanos += TTL;
@@ -249,7 +250,9 @@ class ApplierTest {
     log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAlive.encode(new long[] {session, 55}, 2))
         .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(cutoff));
     apply();
-    assertThat(answers.lines.get(1)).describedAs("the unknown").isEqualTo("2@1 7\0\0\0\0\0\0\0");
+    assertThat(answers.lines.get(1))
+        .describedAs("unknown session ids")
+        .isEqualTo("2@1 7\0\0\0\0\0\0\0");
     assertThat(applier.sessions().has(session)).isTrue();
     assertThat(applier.sessions().keepAliveDue(session, log.timeNanos)).isFalse();
   }
@@ -264,7 +267,7 @@ class ApplierTest {
     apply();
     assertThat(applier.sessions().has(session)).isTrue();
     assertThat(applier.appliedEpoch()).isEqualTo(2);
-    assertThat(applier.appliedIndex()).describedAs("a takeover counts no index").isEqualTo(2);
+    assertThat(applier.appliedIndex()).describedAs("a takeover consumes no index").isEqualTo(2);
   }
 
   @Test
@@ -311,11 +314,11 @@ class ApplierTest {
         "time of");
     byte[] damaged = second.frame().clone();
     damaged[damaged.length - 1] ^= 1;
-    rejects(Entry.decode(damaged), "before apply: checksum of the body");
+    rejects(Entry.decode(damaged), "cannot apply a corrupt entry: checksum of the body");
   }
 
   private void rejects(Entry entry, String why) {
-    // Each on an applier of its own: after such a fault the first one refuses everything.
+    // Use a new applier each time, because an invariant violation makes it unusable.
     var fresh = new Applier(GROUP, new Tally(), LIMITS);
     for (int slot = 0; slot < applier.appliedSlot(); slot++) {
       fresh.apply(log.entries.get(slot), null);

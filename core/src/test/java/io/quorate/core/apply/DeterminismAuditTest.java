@@ -26,11 +26,11 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What must not be in a state machine is found; what may be in it is let through. */
+/** Checks that the audit detects nondeterminism and accepts deterministic state machines. */
 @Isolated // sets system properties
 final class DeterminismAuditTest {
 
-  /** A number in the snapshot, and whatever else a test adds. */
+  /** A base state machine whose snapshot holds one number. */
   private abstract static class Machine implements StateMachine {
     long value;
 
@@ -77,7 +77,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Known by its identity, as all that has no hash code of its own. */
+  /** A key that uses the identity hash code. */
   private static final class Thing {
     private final int number;
 
@@ -86,7 +86,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Goes through objects in the order of their identity. */
+  /** Iterates over objects in identity hash order. */
   private static final class GoesByIdentity extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -111,7 +111,7 @@ final class DeterminismAuditTest {
     GREY
   }
 
-  /** Goes through a hash table whose keys are enums: in one order a JVM, another in the next. */
+  /** Iterates over a hash map with enum keys, whose order differs between JVMs. */
   private static final class GoesByEnum extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -127,7 +127,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Its digest tells how often it was applied here, not what came of it. */
+  /** Computes its digest from a local call count instead of the replicated state. */
   private static final class DigestsItsHistory extends Machine {
     private long times;
 
@@ -143,7 +143,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Counts where no snapshot sees it. */
+  /** Keeps a counter that is missing from its snapshots. */
   private static final class ForgetsInSnapshots extends Machine {
     private long hidden;
 
@@ -153,7 +153,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Uses all that it may. */
+  /** Uses only the deterministic inputs that the context provides. */
   private static final class Sound extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -161,12 +161,12 @@ final class DeterminismAuditTest {
       if (command.length == 0) {
         throw new IllegalStateException("nothing to do at " + value);
       }
-      command[0]++; // its own by contract
+      command[0]++; // The state machine owns the array and may modify it.
       return bytes(value + context.random().nextLong());
     }
   }
 
-  /** Its state and results are sound; what it wants done is not. */
+  /** Has deterministic state and results, but schedules a timer with a random payload. */
   private static final class AsksByChance extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -175,7 +175,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Names a timer as none may be named. */
+  /** Schedules a timer whose name is too long. */
   private static final class AsksTooMuch extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -184,7 +184,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Sets a timer, and cancels it, each time. */
+  /** Replaces a timer, emits an effect and publishes an event for each command. */
   private static final class Asks extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -219,7 +219,7 @@ final class DeterminismAuditTest {
             })
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("not deterministic: applying command")
-        .hasMessageContaining("of machine twice to the same state gave another " + what);
+        .hasMessageContaining("of machine twice to the same state gave a different " + what);
   }
 
   @Test
@@ -288,7 +288,7 @@ final class DeterminismAuditTest {
               }
             })
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("another result");
+        .hasMessageContaining("a different result");
   }
 
   @Test
@@ -296,7 +296,7 @@ final class DeterminismAuditTest {
     assertFound(DigestsItsHistory::new, "digest");
   }
 
-  @Test // or replicas no longer compare their states while they are audited
+  @Test // Otherwise audited replicas would stop comparing their states.
   void theDigestIsThatOfTheStateMachine() {
     DigestsItsHistory machine = new DigestsItsHistory();
     machine.times = 7;
@@ -326,7 +326,7 @@ final class DeterminismAuditTest {
     StateMachine audit = DeterminismAudit.inPlace(new ReadsTheClock());
     assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("another state");
+        .hasMessageContaining("a different state");
   }
 
   @Test

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Notes every command with its index, and does what it says: {@code in 5 s name command} sets a
- * timer, {@code cancel name} cancels it, {@code do type key payload} emits an effect; {@code tell a
- * b} publishes both words; {@code fail …} does the rest and throws.
+ * Records each command with its index, and interprets it. {@code in 5 s name command} sets a timer,
+ * {@code cancel name} cancels it, {@code do type key payload} emits an effect, and {@code publish a
+ * b} publishes two events. {@code fail …} runs the rest of the command and then throws.
  */
 final class Diary implements StateMachine {
   private final List<String> lines = new ArrayList<>();
@@ -25,7 +25,7 @@ final class Diary implements StateMachine {
     return lines;
   }
 
-  /** What was applied, without the indices. */
+  /** Returns the applied commands without their indexes. */
   List<String> commands() {
     return lines.stream().map(line -> line.substring(line.indexOf(' ') + 1)).toList();
   }
@@ -46,7 +46,7 @@ final class Diary implements StateMachine {
       case "cancel" -> answer = Boolean.toString(context.cancel(words[1]));
       case "do" ->
           context.emit(Effect.of(words[1], words[2].equals("-") ? "" : words[2], bytes(words[3])));
-      case "tell" -> {
+      case "publish" -> {
         for (int i = 1; i < words.length; i++) {
           context.publish(bytes(words[i]));
         }
@@ -54,7 +54,7 @@ final class Diary implements StateMachine {
       default -> {}
     }
     if (fails) {
-      throw new IllegalStateException("as asked");
+      throw new IllegalStateException("injected failure");
     }
     return bytes(answer);
   }

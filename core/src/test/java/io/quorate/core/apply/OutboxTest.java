@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Timers and effects as part of the replicated state. */
+/** Tests timers and effects as part of the replicated state. */
 class OutboxTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final long A_SECOND = 1_000_000_000;
@@ -41,7 +41,7 @@ class OutboxTest {
   private final Applier applier = new Applier(GROUP, diary, SessionLimits.DEFAULT);
   private final Heard answers = new Heard();
 
-  /** What the proposers of records are told. */
+  /** Collects the results and refusals of applied commands. */
   private static final class Heard implements Applier.Replies {
     final List<byte[]> results = new ArrayList<>();
     final List<Refusal> refusals = new ArrayList<>();
@@ -82,7 +82,7 @@ class OutboxTest {
     return apply(CommandKind.EFFECT, settlement.encode());
   }
 
-  /** Fires what is due, as a leader does. */
+  /** Fires all due timers, as a leader would. */
   private void fireDue() {
     for (Firing firing : applier.outbox().timers().due(log.timeNanos, 100)) {
       apply(CommandKind.TIMER, firing.encode());
@@ -116,7 +116,7 @@ class OutboxTest {
 
     log.timeNanos += early;
     assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty();
-    assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty(); // of the next leader
+    assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty(); // duplicate from a new leader
     assertThat(diary.commands()).containsOnlyOnce("wake up");
     assertThat(applier.outbox().timers().size()).isZero();
   }
@@ -182,7 +182,9 @@ class OutboxTest {
     assertThat(due("p")).containsExactly("2");
 
     settle(new Settlement.Again(one));
-    assertThat(due("p")).as("it is the first of its line again").containsExactly("1");
+    assertThat(due("p"))
+        .as("the retried effect returns to the head of its queue")
+        .containsExactly("1");
     assertThat(first("p").failures()).isZero();
     assertThat(settle(new Settlement.Dropped(one))).containsExactly(1);
     assertThat(due("p")).containsExactly("2");
@@ -276,7 +278,7 @@ class OutboxTest {
     assertThat(Bytes.getInt(snapshot(applier), 8)).isEqualTo(1);
   }
 
-  /** Same entries, same timers and effects; with or without a snapshot on the way. */
+  /** The same entries must produce the same timers and effects, with or without a restore. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void snapshotsHoldTimersAndEffects(long seed) throws IOException {

@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Events as commands publish them. */
 class PublishedEventsTest {
   private static final GroupId GROUP = GroupId.of("orders");
 
@@ -43,13 +42,13 @@ class PublishedEventsTest {
 
   @Test
   void eventsHaveTheIndexOfTheirCommand() {
-    apply("tell a b", "hello", "tell c");
+    apply("publish a b", "hello", "publish c");
     assertThat(events(applier, 1)).containsExactly("1.0 a", "1.1 b", "3.0 c");
   }
 
   @Test
   void aForcedRecoveryDropsTheEventsBeforeIt() {
-    apply("tell a");
+    apply("publish a");
     Entry last = log.entries.getLast();
     applier.apply(
         Entry.control(EntryKind.TAKEOVER, 2, 1, 5_000_001, log.timeNanos, last.hash(), new byte[0]),
@@ -60,15 +59,15 @@ class PublishedEventsTest {
     assertThat(applier.events().isGone(new Origin(5_000_001, 0))).isFalse();
   }
 
-  @Test // as what the command changed does
+  @Test // Like state changes, events are not rolled back.
   void whatACommandPublishedBeforeItThrewStays() {
-    apply("fail tell a", "tell b");
+    apply("fail publish a", "publish b");
     assertThat(events(applier, 1)).containsExactly("1.0 a", "2.0 b");
   }
 
   @Test
   void theLogBringsBackTheEventsBehindASnapshot() throws IOException {
-    apply("tell a", "tell b");
+    apply("publish a", "publish b");
     Applier restored = new Applier(GROUP, new Diary(), SessionLimits.DEFAULT);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (Capture capture = applier.capture()) {
@@ -76,7 +75,7 @@ class PublishedEventsTest {
       restored.restore(capture.draft("s"), new ByteArrayInputStream(out.toByteArray()));
     }
     int before = log.entries.size();
-    apply("tell c d");
+    apply("publish c d");
     for (Entry entry : log.entries.subList(before, log.entries.size())) {
       restored.apply(entry, null);
     }

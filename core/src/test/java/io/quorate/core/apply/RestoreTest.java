@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Same entries, same state; with or without snapshots on the way. */
+/** Checks that the same entries produce the same state, with or without a snapshot restore. */
 class RestoreTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final SessionLimits LIMITS = new SessionLimits(20, 6, 300, 100);
@@ -58,7 +58,7 @@ class RestoreTest {
     return applier;
   }
 
-  /** A log in which sessions come and go, repeat themselves and fall silent. */
+  /** Generates a log in which sessions open, retry commands, close and expire. */
   private static List<Entry> randomLog(long seed, int slots) {
     var random = new Random(seed);
     var log = new TestLog();
@@ -130,7 +130,7 @@ class RestoreTest {
     assertThat(applier.deduplicated()).isGreaterThan(50);
     assertThat(applier.failed()).isGreaterThan(50);
 
-    // Written only now, beside everything that was applied since the cut.
+    // Write the captures only now, to check that later entries did not change them.
     for (int i = 0; i < captures.size(); i++) {
       Snapshot snapshot = write(captures.get(i));
       captures.get(i).close();
@@ -223,7 +223,7 @@ class RestoreTest {
     byte[] longer = Arrays.copyOf(snapshot.bytes, snapshot.bytes.length + 1);
     assertThatThrownBy(() -> restored(new Snapshot(snapshot.ref, longer), new Tally()))
         .isInstanceOf(CorruptSnapshot.class)
-        .hasMessageContaining("bytes follow");
+        .hasMessageContaining("trailing bytes");
   }
 
   @Test
@@ -243,7 +243,7 @@ class RestoreTest {
             new byte[0]);
     assertThatThrownBy(() -> restored(new Snapshot(other, snapshot.bytes), new Tally()))
         .isInstanceOf(CorruptSnapshot.class)
-        .hasMessageContaining("should be of slot 40");
+        .hasMessageContaining("expected slot 40");
   }
 
   @Test
@@ -253,8 +253,8 @@ class RestoreTest {
     assertThatThrownBy(() -> restored(snapshot, new Tally("tally", 2)))
         .isInstanceOf(SnapshotMismatch.class)
         .hasMessage(
-            "snapshot was written by state machine tally version 3, this is tally version 2:"
-                + " start a release that reads version 3");
+            "snapshot was written by state machine tally version 3, but this replica "
+                + "runs tally version 2. Start a release that reads version 3");
     var latest = new Tally("tally", 4);
     restored(snapshot, latest);
     assertThat(latest.restoredVersion).isEqualTo(3);
@@ -265,17 +265,18 @@ class RestoreTest {
     Snapshot snapshot = take(someState());
     assertThatThrownBy(() -> restored(snapshot, new Tally("ledger", 1)))
         .isInstanceOf(SnapshotMismatch.class)
-        .hasMessageContaining("written by state machine tally version 1, this is ledger");
+        .hasMessageContaining(
+            "written by state machine tally version 1, but this replica runs ledger");
     var elsewhere = new Applier(GroupId.of("stock"), new Tally(), LIMITS);
     assertThatThrownBy(
             () -> elsewhere.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes)))
         .isInstanceOf(SnapshotMismatch.class)
-        .hasMessageContaining("of group orders, this replica is of group stock");
+        .hasMessageContaining("to group orders, but this replica belongs to group stock");
     var otherwise = new Applier(GROUP, new Tally(), SessionLimits.DEFAULT);
     assertThatThrownBy(
             () -> otherwise.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes)))
         .isInstanceOf(SnapshotMismatch.class)
-        .hasMessageContaining("the group lives by");
+        .hasMessageContaining("session limits differ");
   }
 
   @Test

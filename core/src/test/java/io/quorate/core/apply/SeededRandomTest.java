@@ -16,7 +16,7 @@ class SeededRandomTest {
     return SeededRandom.of(SeededRandom.seedOf(GroupId.of(group)), index);
   }
 
-  @Test // another release or JDK that drew other numbers would make replicas diverge
+  @Test // Replicas would diverge if another release or JDK generated different numbers.
   void drawsTheNumbersOfTheFirstRelease() {
     SeededRandom random = random("orders", 7);
     assertThat(LongStream.generate(random::nextLong).limit(4))

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A state machine of words: each command is counted under its text, and everything that the context
- * gives goes into a running hash, so that two tallies are equal only if all of that was.
+ * Counts commands by their text. It also hashes all context values, so two instances are equal only
+ * if they saw the same contexts.
  *
- * <p>{@code throw:m} throws, {@code error} throws an Error, {@code null} returns null, {@code
- * big:n} returns n bytes, {@code context} what the context says; anything else returns its count in
- * decimal.
+ * <p>{@code throw:m} throws an exception, {@code error} throws an Error, {@code null} returns null,
+ * {@code big:n} returns n bytes, and {@code context} returns the index, epoch and time. Any other
+ * command returns its count in decimal.
  */
 final class Tally implements StateMachine {
   private final String name;
@@ -75,7 +75,7 @@ final class Tally implements StateMachine {
     return text.equals("null") ? nothing() : bytes(Long.toString(count));
   }
 
-  @SuppressWarnings("NullAway") // users' code need not be checked
+  @SuppressWarnings("NullAway") // User code may not be checked for nulls.
   private static byte[] nothing() {
     return null;
   }

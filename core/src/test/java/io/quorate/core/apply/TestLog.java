@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes a log, as a leader would: entries that follow and link to each other. */
+/** Builds a log of consecutive, hash-chained entries. */
 final class TestLog {
   final List<Entry> entries = new ArrayList<>();
   long epoch = 1;
@@ -20,7 +20,7 @@ final class TestLog {
   private ChainHash hash = ChainHash.ROOT;
   private long nextIndex = 1;
 
-  /** Index that the next command will have. */
+  /** Returns the index of the next command. */
   long nextIndex() {
     return nextIndex + slab.count();
   }

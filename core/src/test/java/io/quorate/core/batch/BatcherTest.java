@@ -52,7 +52,7 @@ class BatcherTest {
     for (long sequence : new long[] {1, 2, 2, 3}) {
       appendTo(batcher, 7, sequence);
     }
-    assertThat(batcher.commands()).as("the repeated one is not among them").isEqualTo(3);
+    assertThat(batcher.commands()).as("duplicates are not counted").isEqualTo(3);
     batcher.cut();
     assertThat(batcher.commands()).isEqualTo(1);
     batcher.cut();
@@ -70,7 +70,7 @@ class BatcherTest {
     for (long sequence = 5; sequence <= 9; sequence++) {
       assertThat(appendTo(batcher, 7, sequence)).isEqualTo(generation);
     }
-    assertThat(appendTo(batcher, 7, 4)).as("of another leader's time, perhaps").isZero();
+    assertThat(appendTo(batcher, 7, 4)).as("a sequence number below the tracked range").isZero();
     assertThat(appendTo(batcher, 7, 10)).isZero();
     assertThat(batcher.cut().count()).isEqualTo(12);
   }
@@ -80,9 +80,9 @@ class BatcherTest {
     Batcher batcher = new Batcher(1 << 20, 4096);
     assertThat(appendTo(batcher, 7, 1)).isZero();
     assertThat(appendTo(batcher, 7, 3)).isZero();
-    assertThat(appendTo(batcher, 7, 2)).as("was never added").isZero();
+    assertThat(appendTo(batcher, 7, 2)).as("a skipped sequence number is appended").isZero();
     assertThat(appendTo(batcher, 7, 3)).isNotZero();
-    assertThat(appendTo(batcher, 7, 1)).as("forgotten, so logged again").isZero();
+    assertThat(appendTo(batcher, 7, 1)).as("an untracked duplicate is appended again").isZero();
   }
 
   @Test
@@ -118,8 +118,8 @@ class BatcherTest {
       }
     }
     for (long session = 1; session <= 8; session++) {
-      assertThat(admitted.admit(session, session)).as("the last one again").isFalse();
-      assertThat(admitted.admit(session, 1)).as("the first one again").isFalse();
+      assertThat(admitted.admit(session, session)).as("duplicate of the last command").isFalse();
+      assertThat(admitted.admit(session, 1)).as("duplicate of the first command").isFalse();
     }
     assertThat(before).isLessThan(100);
     for (long session = 9; session <= 100_000; session++) {
@@ -202,7 +202,7 @@ class BatcherTest {
     assertThat(admission.tryAdmit(60)).isFalse();
     assertThat(admission.bytes()).isEqualTo(60);
     admission.release(60);
-    assertThat(admission.tryAdmit(500)).as("alone").isTrue();
+    assertThat(admission.tryAdmit(500)).as("an oversized command with nothing in flight").isTrue();
     assertThat(admission.tryAdmit(1)).isFalse();
   }
 

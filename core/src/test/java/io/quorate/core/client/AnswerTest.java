@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever brings an answer must not be held up by what its caller does with it. */
+/** Checks that a caller's callbacks never block the thread that delivers a response. */
 @Timeout(60)
 class AnswerTest {
   private static final Executor USUAL = ClientOptions.DEFAULT.callbacks();
@@ -33,7 +33,7 @@ class AnswerTest {
     CompletableFuture<String> both =
         first.thenApply(one -> one + second.thenApply(two -> two + "!").join());
 
-    first.done("a"); // returns, although the callback waits
+    first.done("a"); // returns even though the callback blocks
     second.done("b");
 
     assertThat(both.join()).isEqualTo("ab!");
@@ -50,7 +50,7 @@ class AnswerTest {
     assertThat(ranOn).isCompleted();
   }
 
-  @Test // its executor has nothing to do for it
+  @Test // No task is submitted to the executor.
   void aThreadThatWaitsTakesTheAnswerItself() throws Exception {
     FutureTask<String> joined = waiting(answer::join);
     FutureTask<String> got = waiting(() -> answer.get());
@@ -63,7 +63,7 @@ class AnswerTest {
     assertThat(handedOver).isEmpty();
   }
 
-  @Test // where those who answer run the callbacks, too
+  @Test // With the direct executor, the delivering thread completes the future.
   void aThreadThatWaitsForSomeTimeDoesWait() throws Exception {
     Answer<String> direct = new Answer<>(ClientOptions.DIRECT);
     FutureTask<String> got = waiting(() -> direct.get(1, TimeUnit.HOURS));
@@ -73,7 +73,7 @@ class AnswerTest {
 
   @Test
   void whoComesLaterNeedNotWaitForTheExecutor() {
-    answer.failed(new Closed("for good"));
+    answer.failed(new Closed("the client is closed"));
     assertThat(answer).isNotDone();
     assertThatThrownBy(answer::join).hasCauseInstanceOf(Closed.class);
     assertThat(answer).isCompletedExceptionally();
@@ -122,7 +122,7 @@ class AnswerTest {
     assertThat(unclaimed).containsExactly("unwanted", "unwanted");
   }
 
-  /** Returns once the thread waits. */
+  /** Runs the call on a new thread, and returns once that thread is blocked. */
   private static FutureTask<String> waiting(java.util.concurrent.Callable<String> wait)
       throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);

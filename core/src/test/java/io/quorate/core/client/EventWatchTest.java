@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A watch against replicas that answer as each test says. */
+/** Tests a watch against fake replicas with scripted responses. */
 @Timeout(30)
 class EventWatchTest {
   private final ManualHost host = new ManualHost();
@@ -38,7 +38,7 @@ class EventWatchTest {
     client.close();
   }
 
-  /** What is there, as {@code index.ordinal}. */
+  /** Returns the available events as {@code index.ordinal}. */
   private List<String> take() throws InterruptedException {
     List<String> taken = new ArrayList<>();
     for (Event event = watch.next(Duration.ZERO);
@@ -57,7 +57,7 @@ class EventWatchTest {
     return new Event(index, ordinal, new byte[1]);
   }
 
-  /** Lets a second pass in which whoever watches looks every now and then. */
+  /** Advances time while polling the watch, and asserts that no event arrives. */
   private void lookFor(long millis) throws InterruptedException {
     for (long i = 0; i < millis; i += 10) {
       host.pass(10);
@@ -66,7 +66,7 @@ class EventWatchTest {
   }
 
   private String askedNext(String node) throws InterruptedException {
-    lookFor(500); // longer than any pause
+    lookFor(500); // longer than the maximum backoff
     return replicas.at(node).takeOne().payload();
   }
 
@@ -89,9 +89,9 @@ class EventWatchTest {
   void anotherReplicaIsAskedForTheSameWhenOneIsOfNoUse() throws InterruptedException {
     assertThat(take()).isEmpty();
     Arrived lost = replicas.at("n1").takeOne();
-    lookFor(2_500); // it is silent
+    lookFor(2_500); // n1 does not respond
     Arrived refused = replicas.at("n2").takeOne();
-    lost.page(page(new Origin(9, 1), event(9, 0))); // too late
+    lost.page(page(new Origin(9, 1), event(9, 0))); // arrives after the timeout
     refused.refuse(RefusalCode.NOT_READY, null);
     lookFor(500);
     Arrived served = replicas.at("n3").takeOne();
@@ -109,7 +109,8 @@ class EventWatchTest {
     }
     assertThatThrownBy(this::take)
         .isInstanceOf(EventsGone.class)
-        .hasMessageContaining("cut the history, and events before index 7000001 may have been");
+        .hasMessageContaining(
+            "truncated the history, and events before index 7000001 may have been");
   }
 
   @Test
@@ -117,7 +118,7 @@ class EventWatchTest {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().page(new EventPage(true, new Origin(40, 0), List.of()));
     assertThat(askedNext("n2")).isEqualTo("EVENTS 5.0");
-    lookFor(2_500); // it is silent
+    lookFor(2_500); // n2 does not respond
     replicas.at("n3").takeOne().page(new EventPage(true, new Origin(30, 0), List.of()));
     lookFor(500);
     assertThat(replicas.at("n1").takeOne().payload()).isEqualTo("EVENTS 5.0");
@@ -126,8 +127,8 @@ class EventWatchTest {
     assertThat(gone.firstIndex()).isEqualTo(30);
     assertThat(gone)
         .hasMessage(
-            "events from index 5 on are no longer kept, those from 30 on are: read the state, and"
-                + " watch from the index after it");
+            "events from index 5 are no longer retained (oldest available index: 30). "
+                + "Read the current state, then watch from the next index");
     assertThatThrownBy(watch::next).isSameAs(gone);
   }
 
@@ -166,6 +167,6 @@ class EventWatchTest {
   void commandsAreCountedFromOne() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> client.watch(0))
-        .withMessageContaining("there is no 0.0");
+        .withMessageContaining("invalid watch position 0.0");
   }
 }

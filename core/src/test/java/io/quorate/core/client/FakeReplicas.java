@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Replicas that keep what they are sent and answer as the test says. */
+/** Fake replicas that record requests and let the test respond to them. */
 final class FakeReplicas implements GatewayDirectory {
 
-  /** One call that arrived and waits for the test's answer. */
+  /** A received request that is waiting for the test to respond. */
   record Arrived(
       CommandKind kind,
       long session,
@@ -50,13 +50,13 @@ final class FakeReplicas implements GatewayDirectory {
   static final class Fake implements Gateway {
     final List<Arrived> arrived = new ArrayList<>();
 
-    /** Questions who leads, while another replica is silent. */
+    /** The leader probes received while another replica was unresponsive. */
     final List<Arrived> inquiries = new ArrayList<>();
 
-    /** Answers everything on the spot when set. */
+    /** If set, every request is rejected immediately with this refusal. */
     @Nullable Refusal refusal;
 
-    /** Thrown at whoever calls when set. */
+    /** If set, every call throws this exception. */
     @Nullable RuntimeException broken;
 
     @Override
@@ -102,7 +102,7 @@ final class FakeReplicas implements GatewayDirectory {
 
     @Override
     public void admin(AdminCommand command, ReplySink sink, long tag) {
-      throw new AssertionError("not asked for in these tests");
+      throw new AssertionError("unexpected admin request");
     }
 
     @Override
@@ -123,7 +123,7 @@ final class FakeReplicas implements GatewayDirectory {
       }
     }
 
-    /** Takes what has arrived. */
+    /** Removes and returns the received requests. */
     List<Arrived> take() {
       List<Arrived> all = List.copyOf(arrived);
       arrived.clear();
@@ -158,7 +158,7 @@ final class FakeReplicas implements GatewayDirectory {
     return fake;
   }
 
-  /** Takes what has arrived anywhere. */
+  /** Removes and returns the requests received by all replicas. */
   List<Arrived> takeAll() {
     List<Arrived> all = new ArrayList<>();
     fakes.values().forEach(fake -> all.addAll(fake.take()));

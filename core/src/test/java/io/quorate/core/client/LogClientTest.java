@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The client library against replicas that answer as each test says. */
+/** Tests the client against fake replicas with scripted responses. */
 class LogClientTest {
   private final ManualHost host = new ManualHost();
   private final FakeReplicas replicas = new FakeReplicas("n1", "n2", "n3");
@@ -94,7 +94,7 @@ class LogClientTest {
       arrivedAnywhere().forEach(call -> call.refuse(RefusalCode.NOT_LEADER, null));
     }
     host.pass(400);
-    assertThat(arrivedAnywhere()).as("under way").hasSize(1);
+    assertThat(arrivedAnywhere()).as("requests in flight").hasSize(1);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
   }
 
@@ -103,11 +103,11 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
     Arrived slow = replicas.at("n1").takeOne();
     host.pass(2_500);
-    slow.refuse(RefusalCode.HALTED, null); // of an attempt that was given up
+    slow.refuse(RefusalCode.HALTED, null); // a late response to an abandoned attempt
     host.pass(31_000);
     assertThatThrownBy(receipt::join)
         .hasCauseInstanceOf(Indeterminate.class)
-        .hasMessageContaining("last answer: HALTED");
+        .hasMessageContaining("last error: HALTED");
   }
 
   @Test
@@ -121,7 +121,7 @@ class LogClientTest {
     assertThat(answer.join().result()).isEqualTo(bytes("A"));
     assertThatThrownBy(() -> session.submitRepeatable(bytes("b"), ticket -> {}))
         .isInstanceOf(UnsupportedOperationException.class)
-        .hasMessageContaining("gives no tickets");
+        .hasMessageContaining("does not support tickets");
   }
 
   @Test
@@ -135,7 +135,7 @@ class LogClientTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // callers may be written without it, or in another language
+  @SuppressWarnings("NullAway") // Callers may not use NullAway, or may use another language.
   void whatIsNullIsRefusedAndChangesNothing() {
     Session session = open(7);
     assertThatNullPointerException().isThrownBy(() -> session.submit(null));
@@ -161,7 +161,7 @@ class LogClientTest {
   @Test
   void whatThrowsWhileACallIsSentIsAnAttemptThatFailed() {
     Session session = open(7);
-    replicas.at("n1").broken = new IllegalStateException("no room");
+    replicas.at("n1").broken = new IllegalStateException("injected send failure");
     CompletableFuture<Receipt> inSession = session.submit(bytes("a"));
     CompletableFuture<Receipt> plain = client.submitIdempotent(bytes("b"));
     host.pass(300);
@@ -183,7 +183,7 @@ class LogClientTest {
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
     assertThat(patient).isNotDone();
 
-    command[0] = 'z'; // its caller was answered, and may use it again
+    command[0] = 'z'; // The caller may reuse the array after the timeout.
     host.pass(2_500);
     List<Arrived> again = replicas.at("n2").take();
     assertThat(again).extracting(Arrived::payload).containsExactly("x", "a");
@@ -235,7 +235,9 @@ class LogClientTest {
     host.pass(300);
     Arrived sent = arrivedAnywhere().getFirst();
     assertThat(sent.payload()).isEqualTo("b");
-    assertThat(sent.acknowledgedBelow()).as("steps over the number of the other").isEqualTo(2);
+    assertThat(sent.acknowledgedBelow())
+        .as("the abandoned sequence number is skipped")
+        .isEqualTo(2);
     sent.done("B");
     assertThat(wanted).isCompleted();
   }
@@ -262,7 +264,7 @@ class LogClientTest {
     assertThatThrownBy(waits::join).hasCauseInstanceOf(Closed.class);
   }
 
-  @Test // nobody else would, and the client would keep it alive for ever
+  @Test // Otherwise the client would keep the unused session alive forever.
   void aSessionThatNobodyWaitsForAnyMoreIsClosed() {
     CompletableFuture<Session> session = client.openSession();
     Arrived opening = replicas.at("n1").takeOne();
@@ -296,7 +298,7 @@ class LogClientTest {
     assertThat(arrived).hasSize(1024);
     assertThatThrownBy(session.submit(bytes("x"))::join).hasCauseInstanceOf(Overloaded.class);
 
-    answers.get(1025).cancel(false); // has no number yet
+    answers.get(1025).cancel(false); // It has no sequence number yet.
     arrived.get(1).done("");
     assertThat(replicas.at("n1").take()).isEmpty();
     arrived.get(0).done("");
@@ -307,7 +309,7 @@ class LogClientTest {
     assertThatThrownBy(answers.get(2)::join).hasCauseInstanceOf(Indeterminate.class);
     assertThatThrownBy(answers.getLast()::join)
         .hasCauseInstanceOf(Overloaded.class)
-        .hasMessageContaining("not sent in time");
+        .hasMessageContaining("timed out before sending");
   }
 
   @Test
@@ -359,7 +361,9 @@ class LogClientTest {
     session.submit(bytes("b"));
     Arrived next = replicas.at("n1").takeOne();
     assertThat(next.payload()).isEqualTo("b");
-    assertThat(next.acknowledgedBelow()).as("steps over the number of the other").isEqualTo(2);
+    assertThat(next.acknowledgedBelow())
+        .as("the abandoned sequence number is skipped")
+        .isEqualTo(2);
   }
 
   @Test
@@ -376,7 +380,7 @@ class LogClientTest {
     Arrived repeated = replicas.at("n1").takeOne();
     assertThat(List.of(repeated.session(), repeated.sequence(), repeated.payload()))
         .isEqualTo(List.of(first.session(), first.sequence(), first.payload()));
-    repeated.refuse(RefusalCode.OUT_OF_ORDER, null); // one before it is being repeated, too
+    repeated.refuse(RefusalCode.OUT_OF_ORDER, null); // An earlier command is also being retried.
     host.pass(300);
     replicas.at("n1").takeOne().done("A");
     assertThat(again.join().result()).isEqualTo(bytes("A"));
@@ -388,7 +392,7 @@ class LogClientTest {
     session.submit(bytes("a"));
     List<byte[]> tickets = new ArrayList<>();
     session.submitRepeatable(bytes("b"), tickets::add);
-    session.close(); // sends nothing again
+    session.close(); // stops all resends
     replicas.takeAll();
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().opened(7, Duration.ofHours(1).toNanos());
@@ -399,12 +403,14 @@ class LogClientTest {
       host.pass(400);
     }
     Arrived last = replicas.at("n1").takeOne();
-    assertThat(last.acknowledgedBelow()).as("steps over the other").isEqualTo(2);
+    assertThat(last.acknowledgedBelow())
+        .as("the abandoned sequence number is skipped")
+        .isEqualTo(2);
     last.done("B");
     assertThat(again).isCompleted();
   }
 
-  /** What refuses the repetition says nothing of the first time. */
+  /** A rejected retry does not reveal the outcome of the original attempt. */
   @Test
   void aRepetitionWithoutAnAnswerLeavesItOpenWhetherTheCommandWasApplied() {
     List<byte[]> tickets = new ArrayList<>();
@@ -417,7 +423,7 @@ class LogClientTest {
       replicas.at("n1").takeOne().refuse(code, null);
       assertThatThrownBy(again::join)
           .hasCauseInstanceOf(Indeterminate.class)
-          .hasMessageContaining("whether the command was applied is not known: ");
+          .hasMessageContaining("the outcome of the command is unknown: ");
     }
     CompletableFuture<Receipt> elsewhere = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().opened(9, Duration.ofHours(1).toNanos());
@@ -472,7 +478,7 @@ class LogClientTest {
     arrived.get(1).refuse(RefusalCode.OVERLOADED, null);
     host.pass(300);
     assertThat(replicas.at("n1").take())
-        .as("sent again within the same bound")
+        .as("resends respect the byte limit")
         .extracting(Arrived::sequence)
         .containsExactly(2L, 3L, 4L);
   }
@@ -494,7 +500,7 @@ class LogClientTest {
     List<Arrived> arrived = replicas.at("n1").take();
     arrived.get(1).refuse(RefusalCode.TOO_LARGE, null);
     host.pass(5);
-    replicas.at("n1").take(); // the first one again
+    replicas.at("n1").take(); // discards the resent first command
     session.submit(bytes("c"));
     assertThat(replicas.at("n1").take()).isEmpty();
     arrived.get(0).done("");
@@ -509,11 +515,13 @@ class LogClientTest {
     host.pass(2600);
     replicas.at("n2").takeOne().done("A");
     assertThat(receipt).isCompleted();
-    silent.done("late"); // the replica was only slow: the answer is of the same command
+    silent.done("late"); // The slow replica sends a duplicate response.
     assertThat(receipt.join().result()).isEqualTo(bytes("A"));
   }
 
-  /** A machine that vanished breaks no connection: the others know who leads by now. */
+  /**
+   * A failed machine does not close its connections, so the client must probe the other replicas.
+   */
   @Test
   void whileTheLeaderIsSilentTheOthersAreAskedWhoLeads() {
     Session session = open(7);
@@ -523,7 +531,7 @@ class LogClientTest {
     host.pass(300);
     replicas.at("n2").inquiries.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n1"));
     host.pass(100);
-    assertThat(arrivedAnywhere()).as("they still take the same one for the leader").isEmpty();
+    assertThat(arrivedAnywhere()).as("no resend while the leader hint is unchanged").isEmpty();
     replicas.at("n2").inquiries.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n3"));
     host.pass(300);
     List<Arrived> again = replicas.at("n3").take();
@@ -580,7 +588,9 @@ class LogClientTest {
     host.pass(500);
     Arrived next = arrivedAnywhere().get(0);
     assertThat(next.payload()).isEqualTo("b");
-    assertThat(next.acknowledgedBelow()).as("steps over the number given up").isEqualTo(2);
+    assertThat(next.acknowledgedBelow())
+        .as("the abandoned sequence number is skipped")
+        .isEqualTo(2);
   }
 
   @Test
@@ -640,7 +650,7 @@ class LogClientTest {
     assertThat(replicas.at("n1").takeOne().kind()).isEqualTo(CommandKind.KEEP_ALIVE);
   }
 
-  @Test // the expiry that the group chose comes back with the answer
+  @Test // The open-session response contains the group's default timeout.
   void aSessionThatLeftItsExpiryToTheGroupIsKeptAliveInThatTime() {
     CompletableFuture<Session> session = client.openSession(SessionOptions.DEFAULT);
     replicas.at("n1").takeOne().opened(7, Duration.ofSeconds(6).toNanos());
@@ -651,7 +661,7 @@ class LogClientTest {
     assertThat(replicas.at("n1").takeOne().kind()).isEqualTo(CommandKind.KEEP_ALIVE);
   }
 
-  @Test // raft seed 610 at 45 s: retries alone kept the log growing faster than it was applied
+  @Test // Without backoff, retries can grow the log faster than it is applied.
   void aGroupThatIsSlowIsNotSentTheSameMoreAndMoreOften() {
     Session session = open(7);
     session.submit(bytes("a"));
@@ -659,7 +669,7 @@ class LogClientTest {
     host.pass(29_000);
 
     List<Arrived> sent = replicas.takeAll();
-    // Every 2 s it would be 14 times.
+    // A fixed 2 s interval would cause 14 resends.
     assertThat(sent.stream().filter(call -> call.payload().equals("a"))).hasSizeBetween(3, 6);
     assertThat(sent.stream().filter(call -> call.payload().equals("plain"))).hasSizeBetween(3, 5);
   }
@@ -668,7 +678,7 @@ class LogClientTest {
   void oneSignOfLifeAtATimeIsUnderWay() {
     open(7, new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3)));
     host.pass(29_000);
-    // One a second would be 29, each of them repeated.
+    // One keep-alive per second would be 29 requests, plus their retries.
     assertThat(replicas.takeAll()).hasSizeBetween(2, 5);
   }
 

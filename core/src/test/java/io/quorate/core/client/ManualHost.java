@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Now;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Time and turns by hand. */
+/** An actor host and clock that the test advances manually. */
 final class ManualHost implements ActorHost, Clock {
   private final List<Actor> actors = new ArrayList<>();
   private final List<FailureHandler> handlers = new ArrayList<>();
@@ -30,7 +30,7 @@ final class ManualHost implements ActorHost, Clock {
     };
   }
 
-  /** Ends all actors as one that throws in its turn is ended. */
+  /** Stops all actors as if each had thrown the given exception. */
   void breakAll(Throwable failure) {
     actors.clear();
     handlers.forEach(handler -> handler.onFailure(failure));
@@ -41,7 +41,7 @@ final class ManualHost implements ActorHost, Clock {
     return new Now(nanos, nanos);
   }
 
-  /** Lets time pass in steps of a millisecond, each with a turn for everybody. */
+  /** Advances time in 1 ms steps, and runs every actor after each step. */
   void pass(long millis) {
     for (long i = 0; i < millis; i++) {
       nanos += 1_000_000;

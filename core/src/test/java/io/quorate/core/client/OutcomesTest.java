@@ -105,8 +105,8 @@ class OutcomesTest {
   void theResultComesFromTheReplicaThatAcceptsTheCommand(RefusalCode code) {
     CompletableFuture<Receipt> call = open().submit(COMMAND);
     replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
-    replicas.at("n2").refusal = Refusal.of(code, "not here");
-    replicas.at("n3").refusal = Refusal.of(code, "not here");
+    replicas.at("n2").refusal = Refusal.of(code, "rejected by this replica");
+    replicas.at("n3").refusal = Refusal.of(code, "rejected by this replica");
     host.pass(200);
 
     replicas.at("n1").takeOne().done("A");

@@ -11,7 +11,7 @@ import io.quorate.core.session.OpenSession;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Tickets lie in files of users, and are read by later releases. */
+/** Users store tickets, so later releases must be able to read them. */
 class TicketTest {
   private static final Ticket TICKET =
       new Ticket(
@@ -38,7 +38,7 @@ class TicketTest {
   void whatIsNoTicketIsRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Ticket.decode(new byte[] {42}))
-        .withMessage("these 1 bytes are no ticket of a command");
+        .withMessage("not a valid ticket (1 bytes)");
     byte[] damaged = TICKET.encode();
     damaged[64]++;
     assertThatIllegalArgumentException()

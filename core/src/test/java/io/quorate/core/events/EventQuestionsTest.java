@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a replica answers those who watch it. */
 class EventQuestionsTest {
   private final EventRing ring = new EventRing();
   private final List<String> answers = new ArrayList<>();
@@ -24,7 +23,7 @@ class EventQuestionsTest {
   private final EventQuestions questions =
       new EventQuestions(ring, () -> applied, () -> inTouch, sink -> {});
 
-  /** Notes answers as {@code tag: events, next}. */
+  /** Records responses as {@code tag: events, next}. */
   private final ReplySink sink =
       new ReplySink() {
         @Override
@@ -80,7 +79,7 @@ class EventQuestionsTest {
     assertThat(answers).endsWith("2: [12], 12.1");
   }
 
-  @Test // or it would be told one day that what never was is gone
+  @Test // Otherwise an idle watch could get EventsGone without having missed an event.
   void whoGotNoEventGoesOnBehindWhatWasApplied() {
     ask(1, 5, 100);
     applied = 30;
@@ -96,7 +95,8 @@ class EventQuestionsTest {
     ask(1, 15, 100);
     publish(9);
     turn(100);
-    assertThat(answers).containsExactly("1: NOT_READY index 15 was not reached in time here");
+    assertThat(answers)
+        .containsExactly("1: NOT_READY timed out waiting for this replica to apply index 15");
   }
 
   @Test
@@ -104,7 +104,7 @@ class EventQuestionsTest {
     inTouch = false;
     ask(1, 11, 100);
     turn(100);
-    assertThat(answers).containsExactly("1: NOT_READY no leader is known here");
+    assertThat(answers).containsExactly("1: NOT_READY this replica has no known leader");
   }
 
   @Test
@@ -123,7 +123,7 @@ class EventQuestionsTest {
       ask(i, 11, 100);
     }
     ask(9999, 11, 100);
-    assertThat(answers).containsExactly("9999: OVERLOADED too many watch this replica");
+    assertThat(answers).containsExactly("9999: OVERLOADED too many watch requests on this replica");
     questions.refuseAll(Refusal.of(RefusalCode.HALTED, "over"));
     assertThat(answers).hasSize(EventQuestions.WAITING_MAX + 1);
     assertThat(turn(0)).isEqualTo(Long.MAX_VALUE);

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What a replica keeps of events. */
 class EventRingTest {
   private final EventRing ring = new EventRing();
 
@@ -80,9 +79,11 @@ class EventRingTest {
       ring.publish(index, new byte[1 << 20]);
     }
     assertThat(ring.firstIndex()).isEqualTo(100 - 16 + 1);
-    assertThat(from(85, 0)).as("a page has one event at least").containsExactly("85.0");
+    assertThat(from(85, 0)).as("a page has at least one event").containsExactly("85.0");
     ring.publish(101, new byte[EventRing.EVENT_BYTES_MAX]);
-    assertThat(from(1, 0)).as("the newest is there, however large").containsExactly("101.0");
+    assertThat(from(1, 0))
+        .as("the newest event is retained regardless of size")
+        .containsExactly("101.0");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ring.publish(102, new byte[EventRing.EVENT_BYTES_MAX + 1]))
         .withMessage("an event may have 33554432 bytes, not 33554433");
@@ -96,7 +97,7 @@ class EventRingTest {
     assertThat(ring.from(at(1, 0)).get(0).payload()).containsExactly(1);
   }
 
-  /** Page after page, whoever keeps up gets each event once, and who does not is told. */
+  /** A consumer that keeps up gets each event once, and one that falls behind can detect it. */
   @Test
   void pagesLeaveNothingOut() {
     Random random = new Random(1);

@@ -25,7 +25,7 @@ final class ConfigurationHistoryTest {
         EntryKind.CONFIGURATION, slot, 1, slot, 0, ChainHash.ROOT, configuration.encode());
   }
 
-  /** Else a replica that read its log with a damaged entry would go by the members of before. */
+  /** Otherwise a replica that started with a damaged entry would keep using the old membership. */
   @Test
   void oneThatWasDamagedCountsOnceItIsPutBack() {
     history.putBack(entry(5, TWO));

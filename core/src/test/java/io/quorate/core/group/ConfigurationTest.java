@@ -20,7 +20,6 @@ class ConfigurationTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final Configuration THREE = Configuration.ofVoters(List.of(N3, N1, N2));
 
-  /** Majorities of groups of every size, by count and by value. */
   @Test
   void majorities() {
     for (int size = 1; size <= 7; size++) {
@@ -38,7 +37,7 @@ class ConfigurationTest {
     }
   }
 
-  /** Dissertation §4.3: while voters change, old and new ones must both agree. */
+  /** Joint consensus needs both the old and the new majority (Raft dissertation §4.3). */
   @Test
   void bothMajoritiesAreNeededWhileVotersChange() {
     Configuration begun = ChangeRules.begun(THREE, new MemberChange.Replace(N3, N4, "d:1"));
@@ -59,7 +58,7 @@ class ConfigurationTest {
     assertThat(ChangeRules.settled(joint).voters()).containsExactly(N1, N2, N4);
   }
 
-  /** Else each leader would hand over to another one that is to go, again and again. */
+  /** Otherwise leadership would be transferred endlessly between voters that are being removed. */
   @Test
   void oneVoterStaysWhoCanLeadTheChange() {
     Configuration two = Configuration.ofVoters(List.of(N1, N2));
@@ -102,7 +101,7 @@ class ConfigurationTest {
     assertThat(ChangeRules.objection(THREE, replace, false, node -> !node.equals(N3))).isNull();
     MemberChange shrink = new MemberChange.Remove(N1);
     assertThat(ChangeRules.objection(THREE, shrink, false, node -> !node.equals(N3)))
-        .contains("n3 does not answer", "no majority would be alive");
+        .contains("n3 does not respond", "would lose its quorum");
     assertThat(ChangeRules.objection(THREE, shrink, true, node -> !node.equals(N3))).isNull();
 
     Configuration one = Configuration.ofVoters(List.of(N1));
@@ -115,15 +114,14 @@ class ConfigurationTest {
     Configuration begun = ChangeRules.begun(THREE, replace);
     MemberChange other = new MemberChange.Remove(N1);
     assertThat(ChangeRules.objection(begun, other, false, node -> true))
-        .startsWith("n4 is joining: wait");
+        .startsWith("n4 is still joining. Wait");
     MemberChange back = new MemberChange.Remove(N4);
     assertThat(ChangeRules.objection(begun, back, false, node -> true)).isNull();
     assertThat(ChangeRules.begun(begun, back)).isEqualTo(THREE);
     assertThat(ChangeRules.objection(THREE, new MemberChange.Remove(N4), true, node -> true))
-        .isEqualTo("n4 is not in the group, which has n1, n2, n3");
+        .isEqualTo("n4 is not a member (members: n1, n2, n3)");
   }
 
-  /** Bytes are the same for the same members, and read back; anything else is refused. */
   @Test
   void encodingIsDeterministic() {
     Configuration begun = ChangeRules.begun(THREE, new MemberChange.Replace(N3, N4, "d:1"));
@@ -143,7 +141,7 @@ class ConfigurationTest {
     }
     byte[] cut = new ChangeRequest(new MemberChange.Remove(N4), null, true).encode();
     assertThatThrownBy(() -> ChangeRequest.decode(Arrays.copyOf(cut, 4)))
-        .hasMessage("a change of the members that cannot be read");
+        .hasMessage("malformed membership change request");
     byte[] later = THREE.encode();
     later[0] = 3;
     assertThatThrownBy(() -> Configuration.decode(later)).isInstanceOf(InvariantViolation.class);

@@ -30,9 +30,10 @@ final class ByteReaderTest {
   void rejectsImpossibleLengthsAndTrailingBytes() {
     for (int length : new int[] {-1, 2, Integer.MAX_VALUE}) {
       ByteWriter out = new ByteWriter().putInt(length).putByte(0);
-      assertThatThrownBy(reader(out)::getBytes).hasMessage("the record is cut off");
-      assertThatThrownBy(() -> reader(out).getCount(1)).hasMessageContaining("more than it has");
-      assertThatThrownBy(reader(out)::end).hasMessage("bytes follow the record");
+      assertThatThrownBy(reader(out)::getBytes).hasMessage("the record is truncated");
+      assertThatThrownBy(() -> reader(out).getCount(1))
+          .hasMessageContaining("does not fit the remaining input");
+      assertThatThrownBy(reader(out)::end).hasMessage("trailing bytes after the record");
     }
   }
 }

@@ -174,7 +174,7 @@ class EntryTest {
     for (int i = 0; i < 500; i++) {
       byte[] frame = new byte[Entry.HEADER_BYTES + random.nextInt(300)];
       random.nextBytes(frame);
-      // The room for the header may hold anything but in its reserved bytes, which are zero.
+      // Clear the header, because its reserved bytes must be zero.
       Arrays.fill(frame, 0, Entry.HEADER_BYTES, (byte) 0);
       byte[] body = Arrays.copyOfRange(frame, Entry.HEADER_BYTES, frame.length);
       EntryKind kind = List.of(EntryKind.values()).get(random.nextInt(3));

@@ -92,7 +92,7 @@ class SlabTest {
         .isInstanceOf(InvariantViolation.class);
   }
 
-  @Test // checksums are not all: a bug of the leader must not make a replica read elsewhere
+  @Test // A buggy leader can write invalid lengths with valid checksums.
   void lengthsThatReachBeyondTheSlabAreFound() {
     for (int length : new int[] {4, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 30}) {
       byte[] frame = oneCommand().frame();

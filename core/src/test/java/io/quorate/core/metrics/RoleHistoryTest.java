@@ -90,7 +90,7 @@ final class RoleHistoryTest {
   void reasonsWithoutEndAreCountedTogether() {
     for (char letter = 'a'; letter <= 'z'; letter++) {
       be(Role.FOLLOWER, 1, N2, "heard the leader");
-      be(Role.FOLLOWER, 1, null, "the store said " + letter);
+      be(Role.FOLLOWER, 1, null, "store error " + letter);
     }
 
     assertThat(history.elections())

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** How long a leader keeps its log for a follower that was sent a snapshot. */
+/** Tests how long a leader retains its log for a follower that was sent a snapshot. */
 final class CatchUpTest {
   private static final long ALL = Long.MAX_VALUE;
 
@@ -22,7 +22,9 @@ final class CatchUpTest {
     follower.begin(100);
     assertThat(follower.pinned(100, 100)).isEqualTo(100);
     assertThat(follower.pinned(100, 200)).isEqualTo(100);
-    assertThat(follower.pinned(210, 200)).as("the log has gone on").isEqualTo(210);
+    assertThat(follower.pinned(210, 200))
+        .as("the follower is past the newest snapshot")
+        .isEqualTo(210);
     assertThat(follower.pinned(250, 300)).isEqualTo(250);
     assertThat(follower.pinned(400, 400)).isEqualTo(ALL);
     assertThat(follower.pinned(400, 500)).isEqualTo(ALL);

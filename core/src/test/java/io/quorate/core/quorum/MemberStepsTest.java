@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The steps of one leadership, on a log that commits when the test says so. */
+/** Tests a leader's membership change steps on a log that the test commits manually. */
 class MemberStepsTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
@@ -35,7 +35,7 @@ class MemberStepsTest {
   private final Log log = new Log();
   private final MembershipChange steps = new MembershipChange(log, LAG_MAX);
 
-  /** A log of configurations, and who has how much of it; nobody else is heard. */
+  /** A log of configurations. Only replicas that have a match slot count as alive. */
   private static final class Log implements MembershipChange.LeaderContext {
     private final ConfigurationHistory configurations = new ConfigurationHistory(THREE);
     private final TreeMap<NodeId, Long> matches = new TreeMap<>();
@@ -84,15 +84,18 @@ class MemberStepsTest {
     return Objects.requireNonNull(steps.next(NOW));
   }
 
-  /** Of a replacement: noted, caught up, decided together, done; each step once committed. */
+  /**
+   * A replacement adds a learner, waits for it to catch up, and then enters and leaves joint
+   * consensus. Each step waits until the previous one is committed.
+   */
   @Test
   void aReplacementGoesItsWayByItself() {
     log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
     assertThat(steps.next(NOW)).as("not committed yet").isNull();
     log.commit = 1;
-    assertThat(steps.next(NOW)).as("n4 was not heard").isNull();
+    assertThat(steps.next(NOW)).as("n4 has not responded").isNull();
     log.matches.put(N4, 0L);
-    assertThat(steps.next(NOW)).as("n4 lacks the change that takes it in").isNull();
+    assertThat(steps.next(NOW)).as("n4 lacks the entry that adds it").isNull();
     log.matches.put(N4, 1L);
     log.last = 2 + LAG_MAX;
     assertThat(steps.next(NOW)).as("n4 lags").isNull();
@@ -108,7 +111,7 @@ class MemberStepsTest {
     assertThat(steps.next(NOW)).as("nothing is left to do").isNull();
   }
 
-  /** What another leader may still undo is no ground for the next change. */
+  /** A change must not build on an uncommitted one, which another leader could truncate. */
   @Test
   void oneChangeAtATime() {
     log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
@@ -119,12 +122,13 @@ class MemberStepsTest {
     assertThat(refusal(new MemberChange.Remove(N4), null)).isNull();
   }
 
-  /** Compare-and-set: whoever looked before the last change has to look again. */
+  /** A change is a compare-and-set on the configuration. */
   @Test
   void aChangeIsForTheMembersThatItsOperatorSaw() {
     assertThat(refusal(REPLACE, THREE)).isNull();
     assertThat(refusal(REPLACE, Configuration.ofVoters(List.of(N1, N2))))
         .isEqualTo(
-            "UNSUPPORTED: the members have changed meanwhile, they are n1, n2, n3; look again");
+            "UNSUPPORTED: the membership changed concurrently and is now n1, n2, n3. "
+                + "Review it and try again");
   }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.protocol.Now;
 import org.junit.jupiter.api.Test;
 
-/** How long silence is borne, in a group whose signs of life should be 50 ms apart. */
+/** Tests the adaptive election timeout with a heartbeat interval of 50 ms. */
 final class PatienceTest {
   private static final long MS = 1_000_000;
 
@@ -18,7 +18,7 @@ final class PatienceTest {
     return new Now(millis * MS, 0);
   }
 
-  /** A group in which all is on time; the first signs of life are long forgotten. */
+  /** Reaches a steady state, in which heartbeats are on time and startup delays have decayed. */
   private void settle() {
     patience.heard(50 * MS, at(0));
     patience.heard(51 * MS, at(100_000));
@@ -29,7 +29,7 @@ final class PatienceTest {
     settle();
     assertThat(patience.minNanos(at(100_000))).isEqualTo(150 * MS);
     assertThat(patience.maxNanos(at(100_000))).isEqualTo(300 * MS);
-    assertThat(patience.describe(at(100_000))).isEqualTo("150 to 300 ms of silence");
+    assertThat(patience.describe(at(100_000))).isEqualTo("election timeout 150 to 300 ms");
   }
 
   @Test
@@ -40,7 +40,7 @@ final class PatienceTest {
     assertThat(patience.minNanos(at(100_100))).isEqualTo((50 + 3 * 200) * MS);
     assertThat(patience.maxNanos(at(100_100))).isEqualTo(1_300 * MS);
     assertThat(patience.describe(at(100_100)))
-        .isEqualTo("650 to 1300 ms of silence: signs of life came up to 200 ms late");
+        .isEqualTo("election timeout 650 to 1300 ms (heartbeats were up to 200 ms late)");
   }
 
   @Test
@@ -60,7 +60,7 @@ final class PatienceTest {
     assertThat(patience.maxNanos(at(1))).isEqualTo(3_000 * MS);
   }
 
-  /** Whoever has just started, or whose leader has, is slow. */
+  /** Both leaders and followers are slow just after startup. */
   @Test
   void theFirstSignsOfLifeMayBeLate() {
     assertThat(patience.minNanos(at(0))).isEqualTo(150 * MS);
@@ -69,7 +69,7 @@ final class PatienceTest {
     assertThat(patience.minNanos(at(60_000))).isEqualTo(150 * MS);
   }
 
-  /** Else a leader that is cut off in a group's first minute is missed up to a second late. */
+  /** Otherwise detecting a partitioned leader would take up to 1 s longer in the first minute. */
   @Test
   void delaysOfTheStartEndWithIt() {
     patience.heard(MS, at(0));
@@ -99,11 +99,11 @@ final class PatienceTest {
     assertThat(silence.isTooLong(100_050 * MS, 100_349 * MS, at(100_349))).isFalse();
     assertThat(silence.isTooLong(100_050 * MS, 100_350 * MS, at(100_350))).isTrue();
     assertThat(silence.isTooLong(100_050 * MS, 100_300 * MS, at(100_350)))
-        .as("it could not run itself")
+        .as("the leader itself was paused")
         .isFalse();
   }
 
-  /** On long lines the first answer takes longer than two signs of life are ever apart. */
+  /** On high-latency links, the first response takes longer than any gap between heartbeats. */
   @Test
   void aNewLeaderWaitsForItsFirstAnswers() {
     settle();

@@ -26,7 +26,7 @@ class ThreadHostTest {
 
   private final Thread lender = Thread.currentThread();
 
-  /** Ends each thread as soon as it has nothing to do. */
+  /** A host whose threads exit as soon as they are idle. */
   private final ThreadHost restless = new ThreadHost(new SystemClock(), Duration.ofNanos(1));
 
   @Test
@@ -104,7 +104,7 @@ class ThreadHostTest {
                 handle.wake();
               }
               while (taken.get() < own) {
-                Thread.onSpinWait(); // until somebody's turn has seen it
+                Thread.onSpinWait(); // until a turn has seen the update
               }
             }
           });
@@ -133,7 +133,7 @@ class ThreadHostTest {
             },
             failure -> {});
     while (turns.get() == 0) {
-      Thread.onSpinWait(); // the first turn is the actor's own
+      Thread.onSpinWait(); // The first turn runs on the actor's thread.
     }
     handle.wakeHere();
     assertThat(byItself.get(30, TimeUnit.SECONDS)).isEqualTo("test");
@@ -210,7 +210,7 @@ class ThreadHostTest {
     handle.close();
   }
 
-  /** An actor that says whose turns it had, and has nothing else to do. */
+  /** Starts an idle actor that records the thread of each turn. */
   private Handle recording(BlockingQueue<Thread> turned) {
     return restless.host(
         "test",

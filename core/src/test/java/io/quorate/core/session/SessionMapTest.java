@@ -24,7 +24,7 @@ class SessionMapTest {
     var map = new SessionMap();
     var model = new TreeMap<Long, Session>();
     for (int step = 0; step < 50_000; step++) {
-      // Few distinct ids, some of them far apart, so that probes run into each other and wrap.
+      // Use few ids, some far apart, so that probe sequences collide and wrap around.
       long id = 1 + random.nextInt(400) * (random.nextInt(8) == 0 ? 1L << 40 : 1L);
       int position = map.find(id);
       assertThat(position >= 0).isEqualTo(model.containsKey(id));

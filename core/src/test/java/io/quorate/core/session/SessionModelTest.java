@@ -17,14 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random histories against a table that is written down as plainly as the rules: maps, no ring, no
- * copy-on-write. Snapshots are taken and restored on the way; frozen ones must not change.
+ * Compares random histories with a simple map-based reference model. Snapshots are taken and
+ * restored during the run, and must not change after they are taken.
  */
 class SessionModelTest {
   private static final SessionLimits LIMITS = new SessionLimits(12, 9, 4_000, 3_000);
   private static final int STEPS = 20_000;
 
-  /** What a naive implementation remembers of an executed command; null text: a result. */
+  /** The model's record of an executed command. The text is null unless the command failed. */
   private record Executed(
       long index, long epoch, byte[] result, @Nullable String text, boolean dropped) {
     long charge() {
@@ -222,7 +222,8 @@ class SessionModelTest {
 
   private void freeze() {
     FrozenSessions now = table.freeze();
-    // The content is known from a second table, so that the first stays unread until the end.
+    // Read the expected content from a second view, so that the first stays unread until it is
+    // checked.
     frozen.add(new Frozen(now, contentOf(table.freeze())));
     if (frozen.size() > 20) {
       Frozen oldest = frozen.remove(0);

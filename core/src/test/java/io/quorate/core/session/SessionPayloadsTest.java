@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Formats of the payloads; the hex strings are golden: old bytes must decode for ever. */
+/** Tests payload formats. The hex strings are golden data that every release must decode. */
 class SessionPayloadsTest {
 
   @Test

@@ -19,7 +19,7 @@ import io.quorate.core.session.SessionTable.Verdict;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
-/** The rules of sessions, one test each. Times are small numbers of nanoseconds. */
+/** Tests each rule of the session table. Times are in nanoseconds. */
 class SessionTableTest {
   private static final long TTL = 100;
   private static final SessionLimits LIMITS = new SessionLimits(3, 4, 2_000, 1_000);
@@ -189,10 +189,12 @@ class SessionTableTest {
     assertThat(begin(session, 2, 1)).isEqualTo(RESULT_DROPPED);
     assertThat(begin(session, 3, 1)).isEqualTo(REPEATED_RESULT);
     execute(session, 4, 4, 2_000);
-    assertThat(begin(session, 4, 4)).describedAs("room again").isEqualTo(REPEATED_RESULT);
+    assertThat(begin(session, 4, 4))
+        .describedAs("the cache has space again")
+        .isEqualTo(REPEATED_RESULT);
   }
 
-  @Test // what JVMs may word differently must not decide what is kept
+  @Test // Exception messages can differ between JVMs, so they must not affect caching.
   void aFailureCountsTheSameWhateverItsText() {
     SessionTable other = new SessionTable(LIMITS);
     for (SessionTable each : new SessionTable[] {table, other}) {
@@ -256,7 +258,7 @@ class SessionTableTest {
     assertThat(table.expire(now + 1, now + 1)).isZero();
   }
 
-  @Test // an outage, or a group asleep for a week, expires nobody at wake-up
+  @Test // An outage, however long, must not expire sessions.
   void aTakeoverGivesEverySessionItsFullTimeAgain() {
     open(1, Order.SUBMISSION);
     now += 1_000 * TTL;

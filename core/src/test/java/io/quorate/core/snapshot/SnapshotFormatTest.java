@@ -130,7 +130,7 @@ class SnapshotFormatTest {
     assertThat(section.read()).isZero();
     assertThatThrownBy(section::close)
         .isInstanceOf(CorruptSnapshot.class)
-        .hasMessageContaining("section 2 behind byte 196608");
+        .hasMessageContaining("section 2 after byte 196608");
   }
 
   @Test
@@ -171,17 +171,18 @@ class SnapshotFormatTest {
     assertThatThrownBy(() -> open(newer))
         .isInstanceOf(SnapshotMismatch.class)
         .hasMessage(
-            "snapshot has format 3, this release reads 2: start a release that reads format 3");
+            "snapshot has format 3, but this release reads up to format 2. Start a "
+                + "release that reads format 3");
   }
 
   @Test
   void whatIsNoSnapshotIsNamed() {
     assertThatThrownBy(() -> open(new byte[500]))
         .isInstanceOf(CorruptSnapshot.class)
-        .hasMessageContaining("does not begin as a snapshot");
+        .hasMessageContaining("invalid magic number");
     assertThatThrownBy(() -> open(new byte[3]))
         .isInstanceOf(CorruptSnapshot.class)
-        .hasMessageContaining("cut off");
+        .hasMessageContaining("truncated");
   }
 
   @Test
@@ -225,6 +226,6 @@ class SnapshotFormatTest {
     output.section(SnapshotSection.STATE).close();
     assertThatThrownBy(() -> readAll(out.toByteArray()))
         .isInstanceOf(CorruptSnapshot.class)
-        .hasMessageContaining("cut off");
+        .hasMessageContaining("truncated");
   }
 }

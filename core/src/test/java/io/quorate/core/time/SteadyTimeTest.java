@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Time that passes as the monotonic clock says, whatever the other clock shows. */
+/** Checks that time advances with the monotonic clock, even if the wall clock jumps. */
 final class SteadyTimeTest {
   private static final long SECOND = 1_000_000_000;
   private static final long YEAR = 365 * 86_400 * SECOND;

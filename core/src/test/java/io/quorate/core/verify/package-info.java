@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the package. */
+/** Tests of result verification. */
 @NullMarked
 package io.quorate.core.verify;
 

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the package. */
+/** Tests of state machine version activation. */
 @NullMarked
 package io.quorate.core.version;
 

@@ -21,7 +21,7 @@ class RecordingTest {
         "old-leader  | vsr   | is on 1 of 3 disks: no majority",
         "reads       | raft  | no commit, no linearizable read",
         "majority    | vsr   | reaches 2 of 5, itself included: it cannot become the leader",
-        "terms       | raft  | of n1: of term 1, it is 2",
+        "terms       | raft  | from n1: of term 1, it is 2",
         "bridge      | paxos | paxos no promise",
         "lost-answer | s3    | is in the bucket, but it does not hear so",
         "fences      | s3    | a seal has the key",

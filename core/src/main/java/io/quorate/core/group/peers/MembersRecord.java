@@ -160,12 +160,12 @@ record MembersRecord(
     }
     int end = text.lastIndexOf("checksum=");
     if (end < 0 || !Checksums.crc32cHex(text.substring(0, end)).equals(fields.get("checksum"))) {
-      throw new IllegalArgumentException("it is damaged: its checksum does not match");
+      throw new IllegalArgumentException("the file is damaged (checksum mismatch)");
     }
     String format = fields.get("format");
     if (!Integer.toString(FORMAT).equals(format)) {
       throw new IllegalArgumentException(
-          "it has format " + format + ", this release reads format " + FORMAT);
+          "the file has format " + format + ", but this release reads format " + FORMAT);
     }
     SortedMap<NodeId, Met> met = new TreeMap<>();
     fields.forEach((name, value) -> {
@@ -212,7 +212,7 @@ record MembersRecord(
 
   private static long number(@Nullable String text) {
     if (text == null) {
-      throw new IllegalArgumentException("it lacks a line");
+      throw new IllegalArgumentException("a required field is missing");
     }
     return Long.parseLong(text);
   }

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * write fails, they continue anyway, because a full disk must not prevent replicas from connecting.
  */
 public final class Membership {
-  static final String MANUAL =
-      "; see 'A replica whose files are lost or damaged' in docs/operating.md";
+  static final String MANUAL = "; see 'Lost or damaged files' in docs/operating/recovery.md";
 
   private static final Admission REGISTERED = new Admission(0, Admission.Word.UNDECIDED, 0);
 
@@ -107,10 +106,10 @@ public final class Membership {
       found = MembersRecord.decode(bytes);
     } catch (RuntimeException e) {
       throw new StorageFault(
-          "the record of the members cannot be used: "
+          "cannot read the members file: "
               + e.getMessage()
-              + ". Without it the replica does not know what it promised: move its folder away and"
-              + " bring it back with quorate recover --amnesia"
+              + ". The replica cannot start safely without it. Move the data directory away"
+              + " and run quorate recover --amnesia"
               + MANUAL,
           e);
     }
@@ -155,10 +154,10 @@ public final class Membership {
         + names(group)
         + " according to "
         + source
-        + ", but quorate.members names "
+        + ", but quorate.members lists "
         + names(configured)
-        + ": what the group says counts. Members are changed with quorate admin add, replace and"
-        + " remove; a new one is started with quorate serve --join";
+        + ". The group's membership takes precedence. Change it with quorate admin "
+        + "add, replace or remove, and start a new member with quorate serve --join";
   }
 
   private static String names(List<NodeId> members) {
@@ -342,7 +341,7 @@ public final class Membership {
   }
 
   private String excluded() {
-    return self + " takes no part in its group: " + record.aside();
+    return self + " is excluded from its group: " + record.aside();
   }
 
   /** Persists the last slot that a peer acknowledged, after its connection has ended. */
@@ -376,7 +375,7 @@ public final class Membership {
   private ReplicaStatus picture() {
     Supplier<ReplicaStatus> known = status;
     if (known == null) {
-      throw new InvariantViolation(self + " meets others before it began");
+      throw new InvariantViolation(self + " received a handshake before it started");
     }
     return known.get();
   }

@@ -58,11 +58,11 @@ record PeerCheck(
     if (lostThere != null) {
       return new Rejected(
           peer
-              + " comes back with a folder that is empty, or older than itself: "
+              + " has an empty or outdated data directory: "
               + self
-              + " remembers "
+              + " has recorded "
               + lostThere
-              + ". It is let in with its newest files, or after quorate recover --amnesia"
+              + ". Restore its latest files, or run quorate recover --amnesia"
               + Membership.MANUAL);
     }
     Verdict verdict = checkMembers();
@@ -113,8 +113,8 @@ record PeerCheck(
           + " is from the earlier run, and have it join with an empty data directory";
     }
     return (line == 0 ? self : peer)
-        + " belongs to the group as it was before quorate recover --force-members: move its"
-        + " folder away, and have it join with quorate serve --join";
+        + " has data from before quorate recover --force-members. Move its data "
+        + "directory away, and rejoin with quorate serve --join";
   }
 
   private String unproven() {
@@ -147,8 +147,8 @@ record PeerCheck(
         + self
         + " has "
         + ours
-        + "). Correct the addresses in quorate.members or the data directory; see 'The group id' in"
-        + " docs/operating.md";
+        + "). Correct the addresses in quorate.members or the data directory; see 'Group id' in"
+        + " docs/operating/recovery.md";
   }
 
   /** Checks that both are members. The replica that knows the later change is right. */
@@ -162,38 +162,38 @@ record PeerCheck(
       Admission own = place.wordFor(peer, inForce);
       return own.admits() || claim.slot() > own.slot()
           ? null
-          : new Rejected(peer + " is not a member of the group, which has " + place.committed());
+          : new Rejected(
+              peer + " is not a member of the group (members: " + place.committed() + ")");
     }
     return switch (place.amongStrangers(claim)) {
       case AHEAD -> null;
       case WAITS ->
           new Rejected(
               self
-                  + " is not a member yet: take it in with quorate admin add or replace, and this"
+                  + " is not a member yet. Add it with quorate admin add or replace, using this"
                   + " address");
       case REMOVED ->
           new Excluded(
               stored
                   .with(place.removed())
                   .aside(
-                      "it was removed from the group by the change in slot "
+                      "this replica was removed from the group at slot "
                           + claim.slot()
-                          + ", as "
+                          + ", according to "
                           + peer
-                          + " knows. Its folder is of no more use"));
+                          + ". Its data directory is no longer needed"));
     };
   }
 
   private Excluded lostData(String what) {
     return new Excluded(
         stored.aside(
-            "its folder is empty, or older than the replica: "
+            "the data directory is empty or outdated: "
                 + peer
-                + " remembers "
+                + " has recorded "
                 + what
-                + ". If its disk is not mounted or an old copy was put back, put the newest files"
-                + " in place and start it again; if they are lost, move the folder away and run"
-                + " quorate recover --amnesia first"
+                + ". Mount the right disk or restore the latest files, then restart. If they "
+                + "are lost, move the directory away and run quorate recover --amnesia"
                 + Membership.MANUAL));
   }
 

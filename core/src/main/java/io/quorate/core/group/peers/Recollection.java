@@ -28,12 +28,12 @@ final class Recollection {
     }
     Start last = met.last();
     if (!who.starts().include(last)) {
-      return "start " + last.number() + " of it, which its folder does not know";
+      return "start " + last.number() + " of the replica, which is missing from the directory";
     }
     boolean sameFolder = last.generation() == who.starts().generation();
     boolean restarted = !last.equals(who.starts().last());
     if (sameFolder && restarted && !who.recovering() && met.acknowledgedSlot() > who.lastSlot()) {
-      return "that it had the log up to slot %s, where its folder ends at slot %s"
+      return "an acknowledgement of slot %s, but the log ends at slot %s"
           .replaceFirst("%s", Long.toString(met.acknowledgedSlot()))
           .replaceFirst("%s", Long.toString(who.lastSlot()));
     }

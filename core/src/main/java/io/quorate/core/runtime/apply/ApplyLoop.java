@@ -90,7 +90,7 @@ public final class ApplyLoop implements Actor {
 
   private void stop(CannotApply reason) {
     if (reason.getCause() != null) {
-      LOG.error("the state machine threw", reason.getCause());
+      LOG.error("the state machine failed", reason.getCause());
     }
     halt.halt(String.valueOf(reason.getMessage()));
     loop.wake();

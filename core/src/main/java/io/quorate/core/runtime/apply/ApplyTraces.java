@@ -38,8 +38,8 @@ public final class ApplyTraces implements Applier.Witness {
   }
 
   /**
-   * Returns the witness for an entry, or null if the entry predates this replica's start. Most such
-   * entries were already applied and traced before the restart.
+   * Returns the listener for an entry, or null if the entry predates this replica's start. Most
+   * such entries were already applied and traced before the restart.
    */
   public Applier.@Nullable Witness of(Entry entry, @Nullable Batch own) {
     batch = own;

@@ -129,7 +129,10 @@ public final class EntryBacklog {
       // The log was compacted, so a snapshot covers these entries. Its installation may still be
       // queued behind them; if it is not, the next apply fails its checks.
       for (int i = rangeDone; i < work.batches().length; i++) {
-        Check.that(work.batches()[i] == null, "callers wait for slot %s, not on disk", from);
+        Check.that(
+            work.batches()[i] == null,
+            "slot %s has waiting callers but is no longer on disk",
+            from);
       }
       rangeDone = work.batches().length;
     }

@@ -80,7 +80,7 @@ public final class ReplyBuffer implements Applier.Replies {
 
   /** Ends a batch whose entry an installed snapshot covers. Snapshots do not hold its results. */
   void refuseCovered(Batch covered) {
-    String why = "a snapshot took the place of the entry of this command";
+    String why = "the result is unknown because a snapshot replaced the command's log entry";
     batcher.refuse(covered, Refusal.of(RefusalCode.INDETERMINATE, why));
   }
 

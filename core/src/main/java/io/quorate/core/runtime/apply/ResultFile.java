@@ -35,7 +35,9 @@ public final class ResultFile {
       }
       return record;
     } catch (StorageFault e) {
-      LOG.warn("this replay is compared with other replicas only: {}", e.getMessage());
+      LOG.warn(
+          "cannot read the saved results; the replay is compared with other replicas " + "only: {}",
+          e.getMessage());
       return null;
     }
   }

@@ -111,7 +111,10 @@ public final class SnapshotManager {
     if (writer.busy()) {
       Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotLoan.UNDER_WAY));
     } else if (applier.appliedSlot() == 0) {
-      Replies.refuse(sink, tag, Refusal.of(RefusalCode.NOT_READY, "nothing was applied here yet"));
+      Replies.refuse(
+          sink,
+          tag,
+          Refusal.of(RefusalCode.NOT_READY, "this replica has not applied any entries yet"));
     } else {
       restart();
       try {

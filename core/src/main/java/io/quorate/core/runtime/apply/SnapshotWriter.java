@@ -165,8 +165,8 @@ public final class SnapshotWriter implements Actor {
   private void note(RuntimeException failure) {
     String why = String.valueOf(failure.getMessage());
     if (!disk.lacksSnapshot()) {
-      LOG.warn("a snapshot was not taken: {}", why);
-      LOG.debug("in full", failure);
+      LOG.warn("failed to take a snapshot: {}", why);
+      LOG.debug("stack trace of the snapshot failure", failure);
     }
     boolean postponed = failure instanceof StateNotSaved notSaved && notSaved.isPostponed();
     disk.snapshotEnded(false, postponed ? "" : why);

@@ -58,7 +58,7 @@ public final class StateReads {
       } else if (waiting.size() < waitingMax) {
         waiting.add(new Waiting(call, terms));
       } else {
-        refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many reads wait"));
+        refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
       }
     }
   }
@@ -77,7 +77,9 @@ public final class StateReads {
         each.remove();
         refuse(
             read.call,
-            Refusal.of(RefusalCode.NOT_READY, "the state asked for was not reached in time here"));
+            Refusal.of(
+                RefusalCode.NOT_READY,
+                "timed out waiting for this replica to apply the entries that the read requires"));
       }
     }
   }
@@ -124,13 +126,14 @@ public final class StateReads {
     if (call.deadlineNanos() - nowNanos <= 0) {
       refuse(
           call,
-          Refusal.of(RefusalCode.NOT_READY, "the state here was older than the bound allows"));
+          Refusal.of(
+              RefusalCode.NOT_READY, "this replica's state is older than the staleness bound"));
       return;
     }
     boolean queued = loop.offerRead(call);
     loop.wake();
     if (!queued) {
-      refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many reads wait"));
+      refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
     }
   }
 

@@ -89,7 +89,7 @@ public final class EffectThreads implements EffectHost {
     private void watch() {
       try {
         if (!worker.join(attempt.timeout())) {
-          fail("it did not end within " + attempt.timeout().toMillis() + " ms", false);
+          fail("the handler timed out after " + attempt.timeout().toMillis() + " ms", false);
           worker.interrupt();
         }
       } catch (InterruptedException e) {

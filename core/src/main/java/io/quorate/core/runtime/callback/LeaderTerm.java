@@ -84,9 +84,9 @@ final class LeaderTerm implements Lead {
       task.run();
     } catch (Throwable e) { // Even an Error in user code fails only this run.
       if (over) {
-        LOG.debug("what the leader of epoch {} did was ended", epoch, e);
+        LOG.debug("leader task for epoch {} was interrupted", epoch, e);
       } else {
-        LOG.warn("what the leader of epoch {} does failed", epoch, e);
+        LOG.warn("leader task for epoch {} failed", epoch, e);
       }
     }
   }

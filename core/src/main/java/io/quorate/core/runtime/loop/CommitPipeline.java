@@ -80,12 +80,12 @@ public final class CommitPipeline {
   void proposed(long slot, Batch batch) {
     metrics.batchesProposed().increment();
     Waiting last = waiting.peekLast();
-    Check.that(last == null || last.slot < slot, "slot %s was proposed already", slot);
+    Check.that(last == null || last.slot < slot, "slot %s was already proposed", slot);
     waiting.add(new Waiting(slot, batch));
   }
 
   void commit(long slot) {
-    Check.that(slot >= committed, "commit goes back from %s to %s", committed, slot);
+    Check.that(slot >= committed, "commit slot decreased from %s to %s", committed, slot);
     committed = slot;
   }
 
@@ -121,7 +121,11 @@ public final class CommitPipeline {
     if (first == null || first.slot > slot) {
       return null;
     }
-    Check.that(first.slot == slot, "slot %s was passed over, now at %s", first.slot, slot);
+    Check.that(
+        first.slot == slot,
+        "the batch for slot %s was skipped; current slot is %s",
+        first.slot,
+        slot);
     waiting.removeFirst();
     return first.batch;
   }
@@ -153,7 +157,11 @@ public final class CommitPipeline {
   }
 
   void notCommitted(long fromSlot, Refusal why) {
-    Check.that(fromSlot > committed, "slot %s is committed, to %s", fromSlot, committed);
+    Check.that(
+        fromSlot > committed,
+        "cannot reject committed slot %s: commit slot is %s",
+        fromSlot,
+        committed);
     forgetAdmitted();
     while (!waiting.isEmpty() && waiting.getLast().slot >= fromSlot) {
       batcher.refuse(waiting.removeLast().batch, why);

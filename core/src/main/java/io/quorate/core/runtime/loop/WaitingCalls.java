@@ -142,7 +142,7 @@ public final class WaitingCalls {
           oldest.getKey(),
           Refusal.of(
               RefusalCode.NOT_READY,
-              "no proof of leadership within " + readTimeout.toMillis() + " ms"));
+              "leadership was not confirmed within " + readTimeout.toMillis() + " ms"));
     }
     return Long.MAX_VALUE;
   }

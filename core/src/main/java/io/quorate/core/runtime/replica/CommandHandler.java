@@ -124,10 +124,10 @@ final class CommandHandler {
     if (kind == CommandKind.OPEN_SESSION
         && (IdentityRows.isProposal(payload, offset, bytes)
             || VersionRows.isProposal(payload, offset, bytes))) {
-      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved: use a random one");
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved. Use a random nonce");
     }
     if (kind == CommandKind.DIGEST) {
-      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "only replicas log their results");
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit DIGEST commands");
     }
     if (refusal == null && kind.isUserCommand()) {
       byte[] command = Arrays.copyOfRange(payload, offset, offset + bytes);
@@ -170,9 +170,9 @@ final class CommandHandler {
       refusal =
           Refusal.of(
               RefusalCode.OVERLOADED,
-              "the replica holds "
+              "too many commands in flight: the replica has reached limits.in-flight = "
                   + batcher.admission().bytesMax()
-                  + " bytes of unanswered commands, as many as limits.in-flight allows");
+                  + " bytes");
     }
     if (refusal != null) {
       metrics.commandsRefused().increment();
@@ -208,17 +208,16 @@ final class CommandHandler {
           RefusalCode.TOO_LARGE,
           "a command of "
               + bytes
-              + " bytes is over limits.command = "
+              + " bytes exceeds limits.command = "
               + limits.commandBytesMax()
               + " bytes; split it or raise the limit on all nodes");
     }
     if (kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax()) {
       return Refusal.of(
           RefusalCode.SESSION_LIMIT,
-          "the group holds "
+          "the group has reached its limit of "
               + limits.sessionsMax()
-              + " sessions, as many as sessions.max allows: close some, let them expire, or raise"
-              + " sessions.max on all nodes");
+              + " sessions. Close some, let them expire, or raise sessions.max on all nodes");
     }
     RoleChange role = loop.role();
     if (role.role() != Role.LEADER) {

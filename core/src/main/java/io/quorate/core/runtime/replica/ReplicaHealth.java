@@ -88,7 +88,7 @@ final class ReplicaHealth {
     boolean healthy = halted == null && suspension == null && status.leader() != null;
     String health = "ok";
     if (halted != null) {
-      health = (halt.aside() ? "takes no part: " : "halted: ") + halted;
+      health = (halt.aside() ? "excluded from the group: " : "halted: ") + halted;
     } else if (suspension != null) {
       health = "suspended: " + suspension;
     } else if (!healthy) {

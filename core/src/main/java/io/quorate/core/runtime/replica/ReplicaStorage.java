@@ -47,7 +47,7 @@ public record ReplicaStorage(
       try (InputStream in = snapshots.open(snapshot)) {
         applier.restore(snapshot, in);
         // list() verifies the other snapshots now, so that a running replica need not wait for it.
-        LOG.debug("{} restored, of {} sound ones", snapshot, snapshots.list().size());
+        LOG.debug("restored {} ({} intact snapshots available)", snapshot, snapshots.list().size());
         return snapshot;
       } catch (SnapshotMismatch e) {
         // The release, group or state machine is wrong, so older snapshots would fail too.
@@ -74,18 +74,18 @@ public record ReplicaStorage(
               + durable.faulty().getFirst().slot()
               + ", and the backend "
               + backend.name()
-              + " does not repair it; keep the directory and leave this replica stopped, the group"
-              + " goes on while a majority of all its members runs. See 'A replica whose files are"
-              + " lost or damaged' in docs/operating.md");
+              + " cannot repair it. Keep the directory and leave this replica stopped. The "
+              + "group remains available while a majority of its members is running. See "
+              + "'Lost or damaged files' in docs/operating/recovery.md");
     }
     long reached = restored == null ? 0 : restored.slot();
     if (durable.base().slot() > reached) {
       throw new StorageFault(
           "the log begins after slot "
               + durable.base().slot()
-              + ", but the newest snapshot that can be read reaches only slot "
+              + ", but the newest readable snapshot ends at slot "
               + reached
-              + "; restore the snapshots of this replica from where they went");
+              + ". Restore this replica's missing snapshot files");
     }
     return durable;
   }

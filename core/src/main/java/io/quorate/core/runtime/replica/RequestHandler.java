@@ -177,7 +177,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     } else if (queue.offerRead(call)) {
       wakeIfHalted();
     } else {
-      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many reads wait"));
+      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
     }
   }
 
@@ -192,7 +192,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         apply.offer(new Task.TakeSnapshot(sink, tag));
       }
     } else if (!queue.offerAdmin(command, sink, tag)) {
-      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many admin requests wait"));
+      Replies.refuse(
+          sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending admin requests"));
     }
   }
 

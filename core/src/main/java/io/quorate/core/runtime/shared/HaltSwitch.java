@@ -51,7 +51,7 @@ public final class HaltSwitch {
 
   /** Returns the error message for callers. Valid only once halted. */
   public String sentence() {
-    return (aside() ? "the replica takes no part in its group: " : "the replica halted: ")
+    return (aside() ? "the replica is excluded from its group: " : "the replica halted: ")
         + reason();
   }
 

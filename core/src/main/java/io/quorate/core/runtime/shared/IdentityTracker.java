@@ -32,7 +32,7 @@ public final class IdentityTracker implements ReplySink {
     this.candidate = members.proposedIdentity();
   }
 
-  /** Takes the rows after an entry or a snapshot was applied. May wait for the disk. */
+  /** Records the group id rows after an entry or snapshot is applied. May block on disk I/O. */
   @SuppressWarnings("ReferenceEquality") // the table keeps one instance until the rows change
   public void applied(IdentityRows latest) {
     if (latest != rows) {
@@ -78,7 +78,8 @@ public final class IdentityTracker implements ReplySink {
   }
 
   private synchronized void propose() {
-    // Not the candidate: if a client closed the row, the group keeps the id that it had.
+    // Prefer the stored id to the candidate, so that the group keeps its id if a client closed the
+    // reserved session.
     byte[] payload = IdentityRows.proposal(members.proposedIdentity());
     if (!inFlight) {
       inFlight = true; // set first, since another thread may refuse the proposal at once
@@ -108,7 +109,7 @@ public final class IdentityTracker implements ReplySink {
     }
     return Refusal.of(
         RefusalCode.SESSION_EXPIRED,
-        "session " + session + " was opened in another group of the same name: open a new session");
+        "session " + session + " was opened in another group of the same name. Open a new session");
   }
 
   @Override

@@ -112,6 +112,6 @@ public final class MembershipTracker {
         : Refusal.of(
             RefusalCode.UNSUPPORTED,
             older.getFirst()
-                + " runs a release that cannot change members: upgrade all replicas first");
+                + " runs a release that cannot change members. Upgrade all replicas first");
   }
 }

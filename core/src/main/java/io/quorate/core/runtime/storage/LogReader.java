@@ -114,7 +114,7 @@ public final class LogReader implements Actor {
       long next = snapshots.receive(snapshot, offset, bytes);
       return new Event.SnapshotReceived(snapshot, next, next == snapshot.sizeBytes());
     } catch (NoSpace full) {
-      LOG.warn("a snapshot of the leader was not taken: {}", full.getMessage());
+      LOG.warn("cannot store the leader's snapshot: {}", full.getMessage());
       postponed = new Event.SnapshotReceived(snapshot, 0, false);
       postponedUntilNanos = now.monotonicNanos() + NO_SPACE_PAUSE_NANOS;
       return null;

@@ -55,7 +55,8 @@ public final class SnapshotServer {
           tag,
           halt.halted()
               ? halt.refusal()
-              : Refusal.of(RefusalCode.OVERLOADED, "too many fetch snapshots from this replica"));
+              : Refusal.of(
+                  RefusalCode.OVERLOADED, "too many pending snapshot downloads on this replica"));
     } else {
       reader.wake();
     }
@@ -77,7 +78,7 @@ public final class SnapshotServer {
         Replies.refuse(
             asked.sink,
             asked.tag,
-            Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer here"));
+            Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer available"));
       } else {
         Replies.done(asked.sink, asked.tag, 0, 0, answer);
       }

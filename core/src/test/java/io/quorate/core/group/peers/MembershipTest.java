@@ -30,7 +30,7 @@ final class MembershipTest {
 
   private final SplittableRandom random = new SplittableRandom(1);
 
-  /** A folder that lasts, and the replica on it. */
+  /** A replica and its data directory, which survives restarts. */
   private final class Machine {
     private final NodeId self;
     private byte @Nullable [] disk;
@@ -73,7 +73,7 @@ final class MembershipTest {
       return new ReplicaStatus(self, role, "", 1, null, "", 1, lastSlot, lastSlot, lastSlot, peers);
     }
 
-    /** Both greet, as over a connection. */
+    /** Performs a handshake, and returns true if both sides accept it. */
     boolean talksTo(Machine other) {
       Greeting here = replica.greeting(other.self);
       Greeting there = other.replica.greeting(self);
@@ -110,7 +110,7 @@ final class MembershipTest {
 
     assertThat(a.talksTo(b)).isFalse();
     assertThat(a.replica.aside())
-        .contains("empty, or older than the replica: b remembers start 2")
+        .contains("empty or outdated: b has recorded start 2")
         .contains("quorate recover --amnesia");
     assertThat(b.replica.aside()).isNull();
     for (int i = 0; i < 2 * Starts.KEPT_MAX; i++) {
@@ -129,7 +129,7 @@ final class MembershipTest {
     b.start();
 
     assertThat(a.talksTo(b)).isFalse();
-    assertThat(a.replica.aside()).contains("b remembers start 1");
+    assertThat(a.replica.aside()).contains("b has recorded start 1");
   }
 
   @Test
@@ -147,7 +147,7 @@ final class MembershipTest {
     a.lastSlot = 89;
     a.start();
     assertThat(a.talksTo(b)).isFalse();
-    assertThat(a.replica.aside()).contains("up to slot 90", "ends at slot 89");
+    assertThat(a.replica.aside()).contains("acknowledgement of slot 90", "ends at slot 89");
 
     a.disk = copy;
     a.lastSlot = 90;
@@ -221,7 +221,6 @@ final class MembershipTest {
     assertThat(a.talksTo(b)).isTrue();
   }
 
-  /** Another list in the configuration changes nothing: what the folder knows counts. */
   @Test
   void membersAreThoseOfTheFolder() {
     SmallFile file = new Kept(a.disk);
@@ -232,7 +231,7 @@ final class MembershipTest {
     assertThat(again.configuration()).isEqualTo(Configuration.ofVoters(ALL));
   }
 
-  /** It joined later than others know: what they do not know yet is no removal. */
+  /** A lagging peer may not know that the replica was added, which must not count as a removal. */
   @Test
   void whoLostItsDiskIsNotTakenForRemovedByThoseWhoLag() {
     Configuration without = Configuration.ofVoters(List.of(A, C));
@@ -247,7 +246,7 @@ final class MembershipTest {
 
     assertThat(a.replica.committed(60, without)).isTrue();
     assertThat(a.talksTo(b)).isFalse();
-    assertThat(b.replica.aside()).contains("removed from the group by the change in slot 60");
+    assertThat(b.replica.aside()).contains("removed from the group at slot 60");
   }
 
   @Test
@@ -259,10 +258,10 @@ final class MembershipTest {
 
     for (int i = 0; i < 2; i++) {
       assertThat(a.replica.meet(B, b.replica.greeting(A)))
-          .contains("b belongs to the group as it was before quorate recover --force-members");
+          .contains("b has data from before quorate recover --force-members");
       assertThat(b.replica.meet(A, a.replica.greeting(B)))
-          .contains("b belongs to the group as it was before quorate recover --force-members");
-      assertThat(a.replica.meet(C, Greeting.NOTHING)).contains("c belongs to the group as it was");
+          .contains("b has data from before quorate recover --force-members");
+      assertThat(a.replica.meet(C, Greeting.NOTHING)).contains("c has data from before");
       a.start();
       b.start();
     }
@@ -288,10 +287,10 @@ final class MembershipTest {
     assertThat(joining.committed(60, after)).isTrue();
     assertThat(joining.isMember()).isTrue();
     assertThat(a.talksTo(b)).isFalse();
-    assertThat(b.replica.aside()).contains("removed from the group by the change in slot 60");
+    assertThat(b.replica.aside()).contains("removed from the group at slot 60");
     assertThat(a.replica.aside()).isNull();
 
-    Machine behind = new Machine(C); // has not heard of it
+    Machine behind = new Machine(C); // has not seen the membership change
     assertThat(meet(joining, d, behind)).isNull();
   }
 
@@ -329,7 +328,7 @@ final class MembershipTest {
 
     assertThatThrownBy(a::start)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("it is damaged")
+        .hasMessageContaining("the file is damaged")
         .hasMessageContaining("recover --amnesia");
   }
 }

@@ -47,7 +47,7 @@ final class OtherGroupTest {
       return start(ALL);
     }
 
-    /** Starts on an empty directory, as a replica that is to join a group. */
+    /** Starts on an empty directory as a joining replica. */
     void startToJoin() {
       disk = null;
       start(List.of());
@@ -79,7 +79,7 @@ final class OtherGroupTest {
     }
   }
 
-  /** Returns n1 and n2 of a group, which have met. */
+  /** Returns n1 and n2 of a group, after a handshake between them. */
   private List<Node> group(GroupIdentity id) {
     Node n1 = new Node(N1, id);
     Node n2 = new Node(N2, id);
@@ -87,7 +87,9 @@ final class OtherGroupTest {
     return List.of(n1, n2);
   }
 
-  /** Returns n4, which has replaced n1 in the group of this member, and has met the member. */
+  /**
+   * Replaces n1 with n4 in the member's group, and returns n4 after a handshake with the member.
+   */
   private Node joined(Node member, GroupIdentity id) {
     Node n4 = new Node(N4, id);
     Configuration changed = Configuration.ofVoters(List.of(N2, N3, N4));
@@ -133,7 +135,7 @@ final class OtherGroupTest {
     assertRejectedWithoutTrace(
         group(GroupIdentity.UNKNOWN).getLast(),
         group(GroupIdentity.UNKNOWN).getFirst(),
-        "n2 remembers start 1");
+        "n2 has recorded start 1");
   }
 
   @Test
@@ -190,8 +192,8 @@ final class OtherGroupTest {
 
     n2.disk = copy;
     n2.start();
-    assertThat(n2.handshake(survivor)).contains("n1 remembers start 2");
-    assertThat(new Node(N2, TEST).handshake(survivor)).contains("n1 remembers start 2");
+    assertThat(n2.handshake(survivor)).contains("n1 has recorded start 2");
+    assertThat(new Node(N2, TEST).handshake(survivor)).contains("n1 has recorded start 2");
   }
 
   @Test
@@ -202,7 +204,7 @@ final class OtherGroupTest {
 
     assertRejectedWithoutTrace(survivor, n2, "another group");
 
-    assertThat(n2.start().aside()).contains("n1 remembers start 1");
+    assertThat(n2.start().aside()).contains("n1 has recorded start 1");
   }
 
   @Test
@@ -216,9 +218,12 @@ final class OtherGroupTest {
       assertThat(survivor.handshake(joined)).isNull();
       Node empty = new Node(N2, id);
 
-      assertRejectedWithoutTrace(survivor, empty, "n2 belongs to");
+      assertRejectedWithoutTrace(
+          survivor,
+          empty,
+          id.isKnown() ? "n2 belongs to another group" : "n2 has data from before");
 
-      assertThat(empty.start().aside()).contains("n1 remembers start 1");
+      assertThat(empty.start().aside()).contains("n1 has recorded start 1");
     }
   }
 
@@ -268,7 +273,7 @@ final class OtherGroupTest {
     n2.start().identify(TEST);
 
     assertThat(survivor.handshake(n2)).isNotNull();
-    assertThat(n2.replica.aside()).contains("n1 remembers start 2");
+    assertThat(n2.replica.aside()).contains("n1 has recorded start 2");
   }
 
   @Test

@@ -54,7 +54,7 @@ class LeaderWaitTest {
   @Test
   void aLeaderWhoseConnectionBrokeIsNamedToNobodyForAWhile() {
     wait.see(new Event.Disconnected(NodeId.of("n3")), FOLLOWS);
-    assertThat(wait.holds(FOLLOWS, 0)).as("another follower is lost").isFalse();
+    assertThat(wait.holds(FOLLOWS, 0)).as("only a follower disconnected").isFalse();
 
     wait.see(new Event.Disconnected(NodeId.of("n2")), FOLLOWS);
     assertThat(wait.holds(FOLLOWS, 10)).isTrue();

@@ -22,7 +22,7 @@ class WaitingCallsTest {
   private record Refusals(List<Refusal> all) implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      throw new AssertionError("the request did not complete");
+      throw new AssertionError("expected a refusal, got a result");
     }
 
     @Override

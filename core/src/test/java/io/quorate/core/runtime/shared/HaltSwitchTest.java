@@ -17,14 +17,14 @@ final class HaltSwitchTest {
 
   @Test
   void whatStandsAsideIsToldApartFromAFault() {
-    halt.standAside("the folder is older than the replica");
+    halt.standAside("the data directory is outdated");
 
     assertThat(halt.halted()).isTrue();
     assertThat(halt.aside()).isTrue();
     assertThat(halt.sentence())
-        .isEqualTo("the replica takes no part in its group: the folder is older than the replica");
-    assertThat(told).containsExactly("aside: the folder is older than the replica");
-    assertThat(ended).containsExactly("RECOVERING: the folder is older than the replica");
+        .isEqualTo("the replica is excluded from its group: the data directory is outdated");
+    assertThat(told).containsExactly("excluded: the data directory is outdated");
+    assertThat(ended).containsExactly("RECOVERING: the data directory is outdated");
   }
 
   @Test
@@ -48,7 +48,7 @@ final class HaltSwitchTest {
 
     @Override
     public void onStandAside(String reason) {
-      told.add("aside: " + reason);
+      told.add("excluded: " + reason);
     }
   }
 }

@@ -225,7 +225,7 @@ public abstract class ReplicatedLogContract {
     long epoch = group.get(log.submitIdempotent(bytes("add x 1"))).epoch();
     assertThat(failureOf(group, log.submitAs(epoch + 1000, bytes("add x 1"))))
         .isInstanceOf(NotLeader.class)
-        .hasMessageContaining("epoch " + (epoch + 1000) + " no longer leads");
+        .hasMessageContaining("epoch " + (epoch + 1000) + ", but the current epoch is");
     int applied = 1;
     int unknown = 0;
     for (int i = 0; i < 40; i++) {

@@ -115,10 +115,10 @@ class GroupIdTest {
           QuorateClient client = test.connect()) {
         Supplier<String> health =
             () -> client.report(NodeId.of("n1"), Duration.ofSeconds(10)).join().health();
-        Await.until(() -> health.get().matches(".*(another group|takes no part).*"), health);
+        Await.until(() -> health.get().matches(".*(another group|excluded from).*"), health);
       }
 
-      assertThat(n2.status().health()).doesNotContain("takes no part");
+      assertThat(n2.status().health()).doesNotContain("excluded from");
     }
   }
 

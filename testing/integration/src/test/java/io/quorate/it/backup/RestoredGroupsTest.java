@@ -120,7 +120,8 @@ class RestoredGroupsTest {
           Await.until(
               () -> node.status().protocol().role() == Role.RECOVERING,
               () -> node.status() + " beside " + n1.status());
-          assertThat(node.status().health()).contains("takes no part", "n1 remembers start 1");
+          assertThat(node.status().health())
+              .contains("excluded from the group", "n1 has recorded start 1");
         }
       }
     }

@@ -254,7 +254,7 @@ class TypedCallsTest {
         };
     assertThatIllegalArgumentException()
         .isThrownBy(() -> QuorateNode.start(node.config(), machine))
-        .withMessageContaining("Dated.time: there is no format for ZonedDateTime");
+        .withMessageContaining("Dated.time: unsupported type ZonedDateTime");
   }
 
   @Test

@@ -88,7 +88,7 @@ class RefusedStartsTest {
           () ->
               started
                   .err()
-                  .contains("quorate.members names n2, n3, n5: what the group says counts"),
+                  .contains("quorate.members lists n2, n3, n5. The group's membership takes"),
           started::output);
     }
     victim.assertNothingLost();
@@ -103,8 +103,8 @@ class RefusedStartsTest {
     Victim.assertRefused(
         Victim.serve(config, "n4"),
         "n4 is new, and the group has the members n1, n2, n3 according to n",
-        "names n1, n2, n4: what the group says counts",
-        "a new one is started with quorate serve --join");
+        "lists n1, n2, n4. The group's membership takes precedence",
+        "start a new member with quorate serve --join");
     Victim.delete(group().data("n4"));
   }
 

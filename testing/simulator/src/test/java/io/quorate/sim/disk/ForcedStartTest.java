@@ -121,7 +121,7 @@ class ForcedStartTest {
     plan().carryOut(1);
 
     assertThat(entry(2).firstIndex()).isEqualTo(FLOOR + 1);
-    assertThatThrownBy(this::plan).hasMessageContaining("is the only member already");
+    assertThatThrownBy(this::plan).hasMessageContaining("is already the only member");
   }
 
   @Test // the replica died after it had received the snapshot
