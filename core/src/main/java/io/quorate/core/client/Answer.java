@@ -2,7 +2,7 @@
 
 package io.quorate.core.client;
 
-import io.quorate.core.runtime.VirtualThreads;
+import io.quorate.core.runtime.CallbackExecutor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CancellationException;
@@ -113,7 +113,7 @@ public final class Answer<T> extends CompletableFuture<T> {
     try {
       callbacks.execute(this::take);
     } catch (RuntimeException | OutOfMemoryError refused) { // the caller's executor is shut down
-      VirtualThreads.INSTANCE.execute(this::take);
+      CallbackExecutor.INSTANCE.execute(this::take);
     }
   }
 

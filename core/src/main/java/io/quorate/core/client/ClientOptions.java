@@ -3,7 +3,7 @@
 package io.quorate.core.client;
 
 import io.quorate.core.port.CommandTracer;
-import io.quorate.core.runtime.VirtualThreads;
+import io.quorate.core.runtime.CallbackExecutor;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *     leader is known, it stays short for the first 12 retries.
  * @param retryMax the maximum backoff
  * @param windowMax the maximum number of unanswered commands per session
- * @param callbacks runs the dependent actions of futures. By default each response gets a virtual
- *     thread, so callbacks may block and are unordered. A single-threaded executor runs them in
- *     response order. {@link #DIRECT} is the fastest.
+ * @param callbacks runs the dependent actions of futures. By default they run on virtual threads,
+ *     so they may block and are unordered. A single-threaded executor runs them in response order.
+ *     {@link #DIRECT} is the fastest.
  * @param tracer traces session commands, or null to disable tracing
  */
 public record ClientOptions(
@@ -58,7 +58,7 @@ public record ClientOptions(
       Duration retryMin,
       Duration retryMax,
       int windowMax) {
-    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, VirtualThreads.INSTANCE);
+    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.INSTANCE);
   }
 
   /** Creates options without a tracer. */

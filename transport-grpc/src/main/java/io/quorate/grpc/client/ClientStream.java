@@ -15,6 +15,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.CallbackExecutor;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
@@ -66,6 +67,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
   private volatile @Nullable ScheduledFuture<?> timeout;
   private final AtomicBoolean ended = new AtomicBoolean();
+  private final AtomicBoolean flushQueued = new AtomicBoolean();
   private volatile boolean closing;
   private volatile Refusal over;
   private @Nullable ConnectionProblem mismatch;
@@ -221,8 +223,19 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     sink.flush();
   }
 
+  /**
+   * Sends the queued calls. Callbacks often make the next call, so a batch of callbacks is flushed
+   * once, after the last of them. Their calls then share a frame and a log entry.
+   */
   void flush() {
-    pump.flush();
+    if (!CallbackExecutor.INSTANCE.isInBatch()) {
+      pump.flush();
+    } else if (!flushQueued.get() && flushQueued.compareAndSet(false, true)) {
+      CallbackExecutor.INSTANCE.execute(() -> {
+        flushQueued.set(false);
+        pump.flush();
+      });
+    }
   }
 
   /** Closes the stream at the client's request. */
@@ -259,13 +272,17 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           fail("responses before the handshake");
           return;
         }
-        int strays = table.answer(traffic.records());
-        if (strays > 0 && !closing) {
-          log.debug("{} responses from {} match no pending call", strays, endpoint);
-        }
+        CallbackExecutor.INSTANCE.collect(() -> deliver(traffic.records()));
         wire.request();
       }
       case CallFrame.Malformed malformed -> fail(malformed.reason());
+    }
+  }
+
+  private void deliver(Records responses) {
+    int unmatched = table.answer(responses);
+    if (unmatched > 0 && !closing) {
+      log.debug("{} responses from {} match no call", unmatched, endpoint);
     }
   }
 

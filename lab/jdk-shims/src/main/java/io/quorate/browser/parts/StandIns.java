@@ -22,7 +22,7 @@ public final class StandIns implements SubstitutionPolicy {
           Map.entry("io.quorate.core.apply", Set.of("FreshClasses")),
           Map.entry("io.quorate.core.client", Set.of("Answer")),
           Map.entry("io.quorate.core.log", Set.of("Bytes")),
-          Map.entry("io.quorate.core.runtime", Set.of("VirtualThreads")),
+          Map.entry("io.quorate.core.runtime", Set.of("CallbackExecutor")),
           Map.entry("java.io", Set.of("ByteArrayInputStream")),
           Map.entry("java.security", Set.of("MessageDigest")),
           Map.entry(

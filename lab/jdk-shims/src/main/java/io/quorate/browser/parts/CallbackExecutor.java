@@ -5,11 +5,11 @@ package io.quorate.browser.parts;
 import java.util.concurrent.Executor;
 
 /** Runs each task at once: there is one thread. */
-public final class VirtualThreads implements Executor {
+public final class CallbackExecutor implements Executor {
   /** The only one: it has no state. */
-  public static final Executor INSTANCE = new VirtualThreads();
+  public static final CallbackExecutor INSTANCE = new CallbackExecutor();
 
-  private VirtualThreads() {}
+  private CallbackExecutor() {}
 
   @Override
   public void execute(Runnable task) {

@@ -1,0 +1,85 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The default executor of callbacks. One virtual thread runs a whole batch of tasks, and a task
+ * that blocks still delays no other.
+ *
+ * <p>Invariant: outside {@link #collect}, while a task is queued, a standby thread has been started
+ * and has not taken a task yet. The scheduler runs it as soon as a carrier is free, which is at the
+ * latest when a running task blocks. No timer is needed to detect a stall.
+ */
+public final class CallbackExecutor implements Executor {
+  /** The shared instance. */
+  public static final CallbackExecutor INSTANCE = new CallbackExecutor();
+
+  private static final String THREAD_NAME = "quorate-callback";
+
+  /** Virtual threads are not preempted, so each makes way for the application's after a batch. */
+  private static final int BATCH_TASKS_MAX = 256;
+
+  /** Not null while a thread is inside {@link #collect}. */
+  private static final ThreadLocal<@Nullable Object> COLLECTING = new ThreadLocal<>();
+
+  private final ThreadFactory threads = Thread.ofVirtual().name(THREAD_NAME).factory();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean standby = new AtomicBoolean();
+
+  private CallbackExecutor() {}
+
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+    if (!standby.get() && COLLECTING.get() == null) {
+      ensureStandby();
+    }
+  }
+
+  /**
+   * Runs {@code producer}, and starts the tasks that it submits only when it returns. Otherwise the
+   * first task's thread could preempt the producer and split the batch.
+   */
+  public void collect(Runnable producer) {
+    COLLECTING.set(this);
+    try {
+      producer.run();
+    } finally {
+      COLLECTING.set(null);
+      ensureStandby();
+    }
+  }
+
+  /** Returns true if the caller is a task of this executor, and more tasks are queued. */
+  public boolean isInBatch() {
+    return Thread.currentThread().getName().equals(THREAD_NAME) && !tasks.isEmpty();
+  }
+
+  private void ensureStandby() {
+    if (!standby.get() && !tasks.isEmpty() && standby.compareAndSet(false, true)) {
+      try {
+        threads.newThread(this::runBatch).start();
+      } catch (OutOfMemoryError e) {
+        standby.set(false); // The next task tries again.
+        throw e;
+      }
+    }
+  }
+
+  private void runBatch() {
+    standby.set(false);
+    Runnable task;
+    for (int i = 0; i < BATCH_TASKS_MAX && (task = tasks.poll()) != null; i++) {
+      ensureStandby();
+      task.run();
+      boolean unused = Thread.interrupted(); // One task's interrupt must not reach the next.
+    }
+  }
+}
