@@ -97,6 +97,12 @@ class RepairCommandTest {
     }
   }
 
+  private static void awaitHealthy(RunningGroup group) {
+    Await.until(
+        "the running replicas are healthy",
+        () -> group.nodes().values().stream().allMatch(peer -> peer.status().healthy()));
+  }
+
   private static List<Path> snapshots(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory.resolve("snapshots"))) {
       return files.toList();
@@ -123,9 +129,7 @@ class RepairCommandTest {
       List<Path> old = snapshots(directory);
       Files.writeString(directory.resolve("results"), "wrong");
       put(node(group, group.leader()), "meanwhile");
-      Await.until(
-          "the peers are healthy",
-          () -> group.nodes().values().stream().allMatch(peer -> peer.status().healthy()));
+      awaitHealthy(group);
 
       for (int run = 0; run < 2; run++) {
         CommandRun repaired = repair(group, broken);
@@ -168,6 +172,7 @@ class RepairCommandTest {
       restartAsCounter(group, broken);
       Await.until("it halts again", () -> node(group, broken).status().role() == Role.HALTED);
       group.kill(broken);
+      awaitHealthy(group);
 
       CommandRun run = repair(group, broken);
       assertThat(run.code()).as(run.err()).isZero();

@@ -19,6 +19,7 @@ import io.quorate.grpc.ServerTls;
 import io.quorate.grpc.SharedChannels;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.QuorateMethods;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -228,6 +229,12 @@ final class Port {
         if (method != null) {
           return groups.size() == 1 ? method : routed(name, method);
         }
+      }
+      // UNIMPLEMENTED would make the caller report a wrong address and back off for seconds.
+      if (groups.isEmpty() || name.equals(QuorateMethods.EXCHANGE.getFullMethodName())) {
+        return ServerMethodDefinition.create(
+            QuorateMethods.EXCHANGE.toBuilder().setFullMethodName(name).build(),
+            (call, headers) -> refused(call));
       }
       return null;
     }

@@ -5,17 +5,23 @@ package io.quorate.grpc.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.EchoDoor;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.ConnectionFailed;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.client.Welcome;
+import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.grpc.proto.health.HealthGrpc;
@@ -26,6 +32,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class GrpcServerTest {
@@ -60,6 +67,33 @@ final class GrpcServerTest {
         .isInstanceOf(CannotListen.class)
         .hasMessageContaining("no-such-host.invalid")
         .hasMessageContaining("unknown");
+  }
+
+  @Test
+  void aPeerThatConnectsDuringStartupSeesATemporaryProblem() {
+    GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
+    try (server) {
+      CompletableFuture<Status> closed = new CompletableFuture<>();
+      channel
+          .newCall(QuorateMethods.EXCHANGE, CallOptions.DEFAULT)
+          .start(
+              new ClientCall.Listener<>() {
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                  closed.complete(status);
+                }
+              },
+              new Metadata());
+
+      ConnectionProblem problem =
+          ConnectionProblem.of(server.endpoint(), Await.value(closed), null);
+      assertThat(problem.text()).contains("starting");
+      assertThat(problem.lasting()).isFalse();
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   @Test
