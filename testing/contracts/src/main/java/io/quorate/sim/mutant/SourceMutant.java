@@ -13,6 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,8 +187,8 @@ public final class SourceMutant {
   }
 
   private String replaced(String source, Replacement replacement) {
-    int at = source.indexOf(replacement.before());
-    if (at < 0) {
+    Matcher match = patternOf(replacement.before(), source).matcher(source);
+    if (!match.find()) {
       throw new AssertionError(
           "mutant \""
               + name
@@ -194,7 +197,9 @@ public final class SourceMutant {
               + " no longer contains:\n"
               + replacement.before());
     }
-    if (source.indexOf(replacement.before(), at + 1) >= 0) {
+    String mutated =
+        source.substring(0, match.start()) + replacement.after() + source.substring(match.end());
+    if (match.find(match.start() + 1)) {
       throw new AssertionError(
           "mutant \""
               + name
@@ -203,9 +208,20 @@ public final class SourceMutant {
               + " contains more than once:\n"
               + replacement.before());
     }
-    return source.substring(0, at)
-        + replacement.after()
-        + source.substring(at + replacement.before().length());
+    return mutated;
+  }
+
+  /** Ignores white space if there is no exact match, so that rewrapping a line breaks no mutant. */
+  private static Pattern patternOf(String quotation, String source) {
+    if (source.contains(quotation)) {
+      return Pattern.compile(quotation, Pattern.LITERAL);
+    }
+    return Pattern.compile(
+        Pattern.compile("\\w+|\\S")
+            .matcher(quotation)
+            .results()
+            .map(token -> Pattern.quote(token.group()))
+            .collect(Collectors.joining("\\s*")));
   }
 
   private String read(Replacement replacement) {
