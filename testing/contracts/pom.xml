@@ -13,11 +13,11 @@
 
   <artifactId>quorate-sim</artifactId>
   <name>quorate-sim</name>
-  <description>Suites that backends, transports and stores must pass, and mutants; with the test kit.</description>
+  <description>Contract test suites and mutation testing for backends, transports and stores.</description>
 
   <properties>
     <module.name>io.quorate.sim</module.name>
-    <!-- The world's clients and checkers hang their reactions on futures and need nothing back. -->
+    <!-- Simulated clients and checkers attach callbacks to futures and ignore the returned stage. -->
     <errorprone.off.module>-Xep:FutureReturnValueIgnored:OFF</errorprone.off.module>
   </properties>
 

@@ -4,7 +4,7 @@
 # Installs third-party S3 software and runs the tests that need it. Further arguments go to Maven.
 #
 #   ceph     the S3 adapter on Ceph's RADOS gateway (installed with apt, needs root)
-#   tools    aws, boto3, s3cmd and rclone on the embedded S3 server (likewise, if one is missing)
+#   tools    aws, boto3, s3cmd and rclone on the embedded S3 server (installed with apt if missing)
 #   s3proxy  the probe on a server that loses racing writes (downloaded from Maven Central)
 
 set -euo pipefail
@@ -24,7 +24,7 @@ case "${1:-}" in
     tests=EverydayToolsTest
     ;;
   s3proxy)
-    # It has its own pom, so that its libraries stay off our class path.
+    # S3Proxy has its own pom, so that its libraries stay off our class path.
     mvn -q -f "$here/stock/s3proxy.xml" \
       org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
       -DincludeScope=runtime -DoutputDirectory="$here/target/stock/s3proxy"

@@ -13,7 +13,7 @@
 
   <artifactId>quorate-it</artifactId>
   <name>quorate-it</name>
-  <description>Whole-product tests.</description>
+  <description>Integration tests.</description>
 
   <properties>
     <module.name>io.quorate.it</module.name>
@@ -119,7 +119,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The last module says what a whole build leaves out. -->
+      <!-- This is the last module, so it prints which tests the default build skips. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -133,8 +133,8 @@
             </goals>
             <configuration>
               <target>
-                <echo level="info">Mutants and most tests with child JVMs are a profile: mvn -Pfull verify.</echo>
-                <echo level="info">The lab and its browser tests are a profile: mvn -Plab,full verify (needs Chromium).</echo>
+                <echo level="info">Mutants and most tests with child JVMs run only with: mvn -Pfull verify.</echo>
+                <echo level="info">The lab and its browser tests run only with: mvn -Plab,full verify (needs Chromium).</echo>
               </target>
             </configuration>
           </execution>

@@ -1,18 +1,19 @@
 #!/usr/bin/env bash
 # Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 #
-# A Ceph of one machine (monitor, manager, object store) with a RADOS gateway on loopback: the S3
-# server of other people against which the tests of "external.sh ceph" run. Needs root; no systemd.
+# Runs a single-node Ceph cluster (monitor, manager, OSD) with a RADOS gateway on loopback, for the
+# tests of "external.sh ceph". Requires root, but not systemd.
 #
 #   ceph.sh install             installs the packages if they are missing
-#   ceph.sh start DIR [PORT]    makes a new cluster in DIR and starts it
-#   ceph.sh stop DIR            ends its daemons
-#   ceph.sh kill DIR            ends them as a power failure would
-#   ceph.sh resume DIR          starts them again on what is there
+#   ceph.sh start DIR [PORT]    creates a cluster in DIR and starts it
+#   ceph.sh stop DIR            stops the daemons
+#   ceph.sh kill DIR            kills the daemons with SIGKILL
+#   ceph.sh resume DIR          restarts the daemons with the existing data
 #
-# Environment: OBJECTSTORE=memstore (default; forgets everything at its end) or bluestore (a sparse
-# file of 8 GiB; keeps what it acknowledged); MON_PORT of the monitor (default 13300).
-# Makes the access key "probe" with the secret "probesecret", and the bucket "quorate". Ends only daemons that it started.
+# Environment: OBJECTSTORE=memstore (default; loses all data on exit) or bluestore (a sparse
+# file of 8 GiB; durable). MON_PORT is the monitor's port (default 13300).
+# Creates the access key "probe" with the secret "probesecret", and the bucket "quorate".
+# Stops only daemons that it started.
 set -euo pipefail
 
 packages=(radosgw ceph-mon ceph-osd ceph-mgr ceph-common curl)
@@ -29,9 +30,9 @@ install() {
     dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package")
   done
   [ ${#missing[@]} -eq 0 ] && return
-  command -v apt-get >/dev/null || fail "install these by hand: ${missing[*]}"
-  [ "$(id -u)" -eq 0 ] || fail "only root may install these: ${missing[*]}"
-  apt-get -qq update || fail "apt-get update failed: is there a network?"
+  command -v apt-get >/dev/null || fail "apt-get is not available. Install these packages manually: ${missing[*]}"
+  [ "$(id -u)" -eq 0 ] || fail "run as root to install these packages: ${missing[*]}"
+  apt-get -qq update || fail "apt-get update failed; check the network connection"
   DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends \
     "${missing[@]}" >/dev/null || fail "apt-get could not install: ${missing[*]}"
 }
@@ -84,7 +85,7 @@ memstore page set = false
 bluestore block size = 8589934592
 osd memory target = 1073741824
 [client.rgw]
-# Without tcp_nodelay each answer waits 40 ms.
+# Without tcp_nodelay each response is delayed by 40 ms.
 rgw frontends = beast endpoint=127.0.0.1:$1 tcp_nodelay=1
 rgw thread pool size = 64
 rgw enable usage log = false
@@ -94,7 +95,7 @@ CONF
 }
 
 start() {
-  [ ! -e "$CEPH_CONF" ] || fail "$dir holds a cluster: stop it and remove the directory, or resume"
+  [ ! -e "$CEPH_CONF" ] || fail "$dir already contains a cluster. Resume it, or stop it and remove the directory"
   mkdir -p "$dir"/{mon,mgr,osd,run,log}
   configure "${1:-7480}"
   local all=(--cap mon 'allow *' --cap osd 'allow *' --cap mgr 'allow *' --cap mds 'allow *')
@@ -110,7 +111,7 @@ start() {
   ceph-mon -i a || fail "the monitor did not start: see $dir/log"
   ceph-mgr -i a
   ceph auth import -i "$dir/keyring" 2>/dev/null
-  # The monitor and the store must agree on it.
+  # The monitor and the OSD must use the same UUID.
   local osd
   osd=$(cat /proc/sys/kernel/random/uuid)
   ceph osd new "$osd" 0 -i /dev/null >/dev/null 2>&1 || ceph osd new "$osd" >/dev/null
@@ -119,17 +120,17 @@ start() {
   up
   radosgw-admin user create --uid=probe --display-name=probe --access-key=probe \
     --secret=probesecret >/dev/null
-  # The hash is that of an empty body: curl does not send it by itself, and S3 wants it signed.
+  # S3 requires a signed hash of the (empty) body, which curl does not add.
   local empty=e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
   curl -sS -f -m 60 -o /dev/null -X PUT --aws-sigv4 aws:amz:us-east-1:s3 \
     -H "x-amz-content-sha256: $empty" --user probe:probesecret \
-    "http://127.0.0.1:$port/quorate" || fail "the bucket could not be made"
+    "http://127.0.0.1:$port/quorate" || fail "could not create the bucket"
 }
 
 resume() {
-  [ -e "$CEPH_CONF" ] || fail "$dir holds no cluster: start one"
+  [ -e "$CEPH_CONF" ] || fail "$dir contains no cluster; run $0 start first"
   ceph-mon -i a
-  # After a crash the map still shows it up.
+  # After a crash, the OSD map still marks the OSD as up.
   ceph osd down 0 2>/dev/null || true
   ceph-mgr -i a
   ceph-osd -i 0 >/dev/null
@@ -168,8 +169,8 @@ up() {
   echo "radosgw on http://127.0.0.1:$port"
 }
 
-# Sends a signal to the daemons whose pid files stand in the directory, and waits until they are
-# gone. A number that another program has by now is left alone.
+# Sends a signal to the daemons listed in the pid files, and waits until they exit. Skips a pid
+# that another program has reused.
 end() {
   local pids=() file pid
   for file in "$dir"/run/{client.rgw,osd.0,mgr.a,mon.a}.pid; do

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- S3Proxy and what it needs, to be copied into a folder; no module of ours depends on it. -->
+<!-- Used only to download S3Proxy and its dependencies. No Quorate module depends on it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -10,7 +10,7 @@
   <version>0</version>
   <packaging>pom</packaging>
 
-  <!-- It asks for an older one by way of another library, and does not start with that. -->
+  <!-- S3Proxy does not start with the older version that it depends on transitively. -->
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -16,8 +16,8 @@ command -v rclone >/dev/null || missing+=(rclone)
 command -v curl >/dev/null || missing+=(curl)
 /usr/bin/python3 -c 'import boto3' 2>/dev/null || missing+=(python3-boto3)
 [ ${#missing[@]} -eq 0 ] && exit
-command -v apt-get >/dev/null || fail "install these by hand: ${missing[*]}"
-[ "$(id -u)" -eq 0 ] || fail "only root may install these: ${missing[*]}"
-apt-get -qq update || fail "apt-get update failed: is there a network?"
+command -v apt-get >/dev/null || fail "apt-get is not available. Install these packages manually: ${missing[*]}"
+[ "$(id -u)" -eq 0 ] || fail "run as root to install these packages: ${missing[*]}"
+apt-get -qq update || fail "apt-get update failed; check the network connection"
 DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "${missing[@]}" \
   >/dev/null || fail "apt-get could not install: ${missing[*]}"

@@ -26,9 +26,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The dependency rules, for whatever tree of packages hangs below a root: the product's own, or
- * that of a fixture which breaks them. Maven's modules are the outer wall; these rules stand inside
- * it.
+ * Dependency rules that are finer than Maven's module boundaries. They apply to the packages below
+ * a given root, which is either Quorate itself or a fixture that violates them.
  */
 final class ArchitectureRules {
   private static final Set<String> PURE_JDK_PACKAGES =
@@ -58,7 +57,7 @@ final class ArchitectureRules {
     this.root = root;
   }
 
-  /** A1: decisions and replicated state see no IO, no threads and no library. */
+  /** A1: Protocol logic and replicated state use no I/O, threads or third-party libraries. */
   ArchRule pureCodeUsesOnlyPureCode() {
     return classes()
         .that(described("are pure", this::isPure))
@@ -70,18 +69,16 @@ final class ArchitectureRules {
         .allowEmptyShould(true);
   }
 
-  /** A2: what replicas must compute alike depends on no clock, thread, chance or hash order. */
+  /** A2: Replicated code does not depend on clocks, threads, unseeded randomness or hash order. */
   ArchRule replicatedCodeIsDeterministic() {
     return classes()
         .that(described("are pure, apply commands or write snapshots", this::isReplicated))
-        .should(
-            haveNoAccess(
-                "call nothing that differs between replicas", ArchitectureRules::isAmbient))
+        .should(haveNoAccess("call no nondeterministic methods", ArchitectureRules::isAmbient))
         .as("A2: replicated code is deterministic")
         .allowEmptyShould(true);
   }
 
-  /** A3: each library has one home. */
+  /** A3: Each third-party library is used only in its designated packages. */
   List<ArchRule> librariesStayAtHome() {
     return List.of(
         library("com.google.inject..", "..guice..", root + ".node.."),
@@ -109,7 +106,7 @@ final class ArchitectureRules {
             .allowEmptyShould(true));
   }
 
-  /** A4, first part: packages form no cycle. */
+  /** A4: Package dependencies are acyclic. */
   ArchRule packagesFormNoCycle() {
     return slices()
         .matching(root + ".(**)")
@@ -119,7 +116,7 @@ final class ArchitectureRules {
         .allowEmptyShould(true);
   }
 
-  /** A4, second part: what is internal is not public. */
+  /** A4: Types in internal packages are not public. */
   ArchRule internalTypesAreNotPublic() {
     return noClasses()
         .that()
@@ -130,7 +127,7 @@ final class ArchitectureRules {
         .allowEmptyShould(true);
   }
 
-  /** A5: threads come from the runtime and the adapters; programs and tests may have their own. */
+  /** A5: Only the runtime, adapters, executables and test suites create threads. */
   ArchRule onlyRuntimeAndAdaptersCreateThreads() {
     return classes()
         .that()
@@ -152,19 +149,17 @@ final class ArchitectureRules {
   }
 
   /**
-   * A6: what is written is the same whatever the machine's language: files, names, messages and
-   * sentences. Error Prone's DefaultLocale adds what cannot be seen here, {@code
-   * "%d".formatted(…)}; {@code "%s".formatted(…)} is the same everywhere. The test kit's {@code
-   * DefaultsCheck} is exempt: it changes the default locale on purpose, and restores it.
+   * A6: File names, file contents and messages do not depend on the default locale. This rule
+   * cannot distinguish {@code "%d".formatted(…)} from the safe {@code "%s".formatted(…)}, so Error
+   * Prone's DefaultLocale check covers that case. The test kit's {@code DefaultsCheck} is exempt,
+   * because it changes and restores the default locale on purpose.
    */
   ArchRule nothingDependsOnTheLanguage() {
     return classes()
         .that()
         .doNotHaveFullyQualifiedName(root + ".sim.machine.DefaultsCheck")
-        .should(
-            haveNoAccess(
-                "leave no language to the machine", ArchitectureRules::dependsOnTheLanguage))
-        .as("A6: nothing depends on the machine's language")
+        .should(haveNoAccess("not use the default locale", ArchitectureRules::dependsOnTheLanguage))
+        .as("A6: nothing depends on the default locale")
         .allowEmptyShould(true);
   }
 
@@ -278,14 +273,14 @@ final class ArchitectureRules {
     }
     String ownModule = module(dependency.getOriginClass());
     if (name.equals(ownModule)) {
-      return true; // The backend's configuration record lives there.
+      return true; // The module's root package holds the backend's configuration.
     }
     String targetModule = module(target);
     return isPure(target)
         && (targetModule.equals(ownModule) || targetModule.equals(root + ".core"));
   }
 
-  /** The root and the next segment: one module. */
+  /** Returns the root package of the module that contains a type. */
   private String module(JavaClass type) {
     String name = type.getPackageName();
     int dot = name.length() > root.length() ? name.indexOf('.', root.length() + 1) : -1;
@@ -308,7 +303,7 @@ final class ArchitectureRules {
       case "java.util.Random" -> name.equals("<init>") && parameters == 0;
       case "java.util.UUID" -> name.equals("randomUUID");
       case "java.lang.Object" -> name.equals("hashCode");
-      // Iteration order of these follows hashes: salted, or those of identity.
+      // The iteration order of these collections depends on salted or identity hashes.
       case "java.util.Set", "java.util.Map" -> Set.of("of", "ofEntries", "copyOf").contains(name);
       case "java.util.HashMap", "java.util.HashSet" -> name.equals("<init>");
       case "java.util.IdentityHashMap", "java.util.WeakHashMap" -> name.equals("<init>");

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The architecture rules hold for the product, and each of them catches the fixture breaking it.
+ * Checks that Quorate follows the architecture rules, and that each rule detects a violating
+ * fixture.
  */
 final class ArchitectureTest {
   private static final String ROOT = "io.quorate";

@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A4, third part, on sources: every package is null-marked, and is API, SPI or internal. */
+/**
+ * Checks in the sources that every package is null-marked and declared as API, SPI or internal
+ * (rule A4).
+ */
 final class PackageInfos {
   private PackageInfos() {}
 
-  /** The folders below src/main/java of every module that break the rule, each with its reason. */
+  /** Returns a description of each violation in the main sources of the given modules. */
   static List<String> faults(Path root, List<Path> modules) {
     return modules.stream()
         .map(module -> module.resolve("src/main/java"))

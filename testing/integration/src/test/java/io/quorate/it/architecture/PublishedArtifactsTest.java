@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What users depend on is complete. */
+/** Checks the BOM, Javadoc, module names and POM metadata of the published artifacts. */
 final class PublishedArtifactsTest {
   private static final Set<String> PROGRAMS =
       Set.of(
@@ -78,7 +78,7 @@ final class PublishedArtifactsTest {
         .contains(names.stream().map(name -> "`" + name + "` |").toList());
   }
 
-  /** Maven Central refuses others. */
+  /** Maven Central requires both a name and a description. */
   @Test
   void everyModuleHasANameAndADescription() throws IOException {
     for (Path module : SourceTree.modules()) {

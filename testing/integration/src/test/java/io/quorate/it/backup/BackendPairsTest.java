@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A backup of each backend is restored into three replicas of each backend, decades later. */
+/**
+ * Restores a backup of each backend into a group of each backend, with the clock 30 years ahead.
+ */
 @Timeout(120)
 @Tag("full")
 class BackendPairsTest {

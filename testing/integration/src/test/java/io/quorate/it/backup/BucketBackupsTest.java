@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups in a bucket, through the AWS SDK. */
+/** Tests backups to an S3 bucket through the AWS SDK. */
 @Timeout(60)
 class BucketBackupsTest {
   private static final String MONDAY = "s3://backups/of/orders/monday";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that are not whole, and attempts that came to nothing. */
+/** Tests corrupt, truncated and interrupted backups. */
 @Timeout(60)
 class DamagedBackupsTest {
   private static final int TRIALS = 300;
@@ -53,13 +53,13 @@ class DamagedBackupsTest {
       }
       Files.write(damaged, bytes);
       assertThatThrownBy(() -> backups.verify(damaged.toString(), BackupProgress.NONE))
-          .as("trial %s at %s", trial, at)
+          .as("trial %s at offset %s", trial, at)
           .isInstanceOf(DamagedBackup.class)
           .hasMessageStartingWith(damaged + " is damaged: ");
     }
 
     byte[] flipped = whole.clone();
-    flipped[flipped.length - 30] ^= 1; // in the state, far behind what says what it is
+    flipped[flipped.length - 30] ^= 1; // corrupt the state, not the manifest
     Files.write(damaged, flipped);
     TestGroup group = TestGroup.of(folder.resolve("new"), "vsr", 1, "");
     assertThatThrownBy(() -> group.restore(damaged.toString()))

@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Words in the order in which they came; answers the place of each. {@code soon} has {@code rang}
- * written a little later, {@code never} would only after a year; {@code mail} has one sent.
+ * A state machine that appends each word to a list and returns its position. The word {@code soon}
+ * sets a timer that appends {@code rang}, {@code never} sets a one-year timer, and {@code mail}
+ * emits an effect.
  */
 final class Diary implements StateMachine {
   private List<String> words = new ArrayList<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups with the same name and addresses are told apart by their ids. */
+/** Tests that group ids distinguish groups with the same name and addresses. */
 @Timeout(120)
 class GroupIdTest {
   @TempDir private Path folder;
@@ -72,7 +72,7 @@ class GroupIdTest {
     try (QuorateClient client = group.connect()) {
       String id;
       try (QuorateNode node = group.start("n1")) {
-        id = awaitId(node); // although no client has called
+        id = awaitId(node); // assigned even without client requests
         assertThat(node.status().sessions()).isZero();
       }
       Session session;

@@ -29,10 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups that are made of backups of others. */
+/** Tests groups that are restored from backups. */
 @Timeout(120)
 class RestoredGroupsTest {
-  /** Through all backends; {@link BackendPairsTest} has each pair. */
+  /** A migration path through all backends. {@link BackendPairsTest} covers every pair. */
   private static final List<String> ROUTE = List.of("raft", "vsr", "s3", "paxos", "raft");
 
   @TempDir private Path folder;
@@ -50,7 +50,7 @@ class RestoredGroupsTest {
         group.restore(backup);
       }
       var builder = QuorateNode.builder(group.node("n1"), new Diary());
-      if (last) { // until then nobody delivers it
+      if (last) { // only the last group has a handler, so the effect stays pending until then
         builder.effects(
             "post",
             (letter, attempt) -> {
@@ -75,7 +75,7 @@ class RestoredGroupsTest {
         assertThat(receipts).extracting(Receipt::epoch).isSorted();
         assertThat(node.status().counters()).containsEntry("timers", 1L + (rang(node) ? 0 : 1));
         if (last) {
-          Await.until(() -> !letters.isEmpty(), () -> "no letter came");
+          Await.until(() -> !letters.isEmpty(), () -> "the effect was not delivered");
           Await.until(() -> rang(node), () -> TestGroup.diary(node));
           assertThat(TestGroup.diary(node).split(" "))
               .containsOnlyOnce("first", "soon", "never", "mail", "rang")
@@ -111,7 +111,8 @@ class RestoredGroupsTest {
     first.carryOut(BackupProgress.NONE);
     assertThat(first.elsewhere()).containsExactly(NodeId.of("n2"), NodeId.of("n3"));
 
-    // A majority that knows nothing of the backup founds a group, until who knows of it comes.
+    // The two unrestored members bootstrap an empty group. They must stop serving once the restored
+    // member connects.
     try (QuorateNode n2 = group.start("n2");
         QuorateNode n3 = group.start("n3")) {
       n2.log().submitIdempotent(bytes("mistake")).join();
@@ -119,7 +120,7 @@ class RestoredGroupsTest {
         for (QuorateNode node : List.of(n2, n3)) {
           Await.until(
               () -> node.status().protocol().role() == Role.RECOVERING,
-              () -> node.status() + " beside " + n1.status());
+              () -> node.status() + "; status of n1: " + n1.status());
           assertThat(node.status().health())
               .contains("excluded from the group", "n1 has recorded start 1");
         }
@@ -136,7 +137,7 @@ class RestoredGroupsTest {
         QuorateNode n3 = old.start("n3")) {
       n1.log().submitIdempotent(bytes("kept")).join();
       old.backUp(backup);
-      // Only a follower was troubled.
+      // The backup must have been taken from a follower.
       for (QuorateNode node : List.of(n1, n2, n3)) {
         boolean leads = node.status().protocol().role() == Role.LEADER;
         assertThat(leads && node.status().counters().getOrDefault("snapshots_taken", 0L) > 0)

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that a group takes by itself. */
+/** Tests scheduled backups and their retention. */
 @Timeout(120)
 class ScheduledBackupsTest {
   @TempDir private Path folder;
@@ -50,7 +50,9 @@ class ScheduledBackupsTest {
       awaitNewer(backups, first);
       String second = newest(backups);
       awaitNewer(backups, second);
-      Await.until(() -> !names(backups).contains(first), () -> "kept " + names(backups));
+      Await.until(
+          () -> !names(backups).contains(first),
+          () -> "the oldest backup was not deleted: " + names(backups));
       Backups.unconfigured().verify(backups.resolve(second).toString(), BackupProgress.NONE);
       for (QuorateNode node : nodes.values()) {
         ReplicaReport report = node.status();
@@ -62,14 +64,14 @@ class ScheduledBackupsTest {
         }
       }
 
-      // The next leader goes on with them.
+      // The next leader continues the schedule.
       NodeId leader = leader(nodes);
       nodes.remove(leader).abort();
       awaitNewer(backups, newest(backups));
 
-      // What keeps it from it is told.
+      // A failed backup is reported in the status.
       Files.move(backups, folder.resolve("away"));
-      Files.writeString(backups, "a file in its place");
+      Files.writeString(backups, "not a directory");
       Await.until(
           () ->
               nodes.values().stream()
@@ -79,7 +81,9 @@ class ScheduledBackupsTest {
                           .details()
                           .getOrDefault("last_backup_failed", "")
                           .startsWith(backups + " is a file")),
-          () -> "no trouble in " + nodes.values().stream().map(QuorateNode::status).toList());
+          () ->
+              "no backup failure reported in "
+                  + nodes.values().stream().map(QuorateNode::status).toList());
     } finally {
       nodes.values().forEach(QuorateNode::abort);
     }
@@ -99,7 +103,9 @@ class ScheduledBackupsTest {
         TestGroup.of(folder.resolve("new"), "raft", 1, schedule).start("n1")) {
       awaitNewer(backups, ofLostGroup);
       String first = newest(backups);
-      Await.until(() -> !names(backups).contains(first), () -> "kept " + names(backups));
+      Await.until(
+          () -> !names(backups).contains(first),
+          () -> "the oldest backup was not deleted: " + names(backups));
     }
 
     assertThat(names(backups)).contains(ofLostGroup);
@@ -122,11 +128,11 @@ class ScheduledBackupsTest {
         StandardOpenOption.APPEND);
 
     try (QuorateNode foreign = other.start("a1")) {
-      Session unused = foreign.log().openSession().join(); // it has an id from here on
+      Session unused = foreign.log().openSession().join(); // ensures that the group has an id
       try (QuorateNode node = group.start("n1")) {
         Await.until(
             () -> detail(node, "last_backup_failed").contains("another group"),
-            () -> "no failure in " + node.status());
+            () -> "no backup failure reported in " + node.status());
       }
       String id = detail(foreign, GroupIdentity.DETAIL);
       for (String name : names(backups)) {
@@ -144,7 +150,7 @@ class ScheduledBackupsTest {
         () ->
             nodes.values().stream()
                 .anyMatch(node -> node.status().protocol().role() == Role.LEADER),
-        () -> "nobody leads");
+        () -> "no leader was elected");
     for (var each : nodes.entrySet()) {
       if (each.getValue().status().protocol().role() == Role.LEADER) {
         return each.getKey();
@@ -155,7 +161,8 @@ class ScheduledBackupsTest {
 
   private static void awaitNewer(Path backups, String than) {
     Await.until(
-        () -> newest(backups).compareTo(than) > 0, () -> "none after " + than + names(backups));
+        () -> newest(backups).compareTo(than) > 0,
+        () -> "no backup newer than " + than + names(backups));
   }
 
   private static String newest(Path backups) {
@@ -163,7 +170,7 @@ class ScheduledBackupsTest {
     return names.isEmpty() ? "" : names.getLast();
   }
 
-  /** Of whole ones, by time. */
+  /** Returns the names of all complete backups, oldest first. */
   private static List<String> names(Path backups) {
     if (!Files.isDirectory(backups)) {
       return List.of();

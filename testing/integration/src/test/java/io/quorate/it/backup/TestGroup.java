@@ -21,10 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The configuration of a group in a folder of its own, and its replicas in this process. */
+/** A test group with its own directory, whose replicas run in this process. */
 record TestGroup(Path config) {
 
-  /** Writes the file; nothing runs yet. */
+  /** Writes the configuration file without starting any replica. */
   static TestGroup of(Path folder, String backend, int members, String more) throws IOException {
     Files.createDirectories(folder);
     List<Integer> ports = FreePorts.some(members);
@@ -69,7 +69,7 @@ record TestGroup(Path config) {
     }
   }
 
-  /** Makes this group of a backup; all members of it. */
+  /** Restores all members of this group from a backup. */
   RestorePlan restore(String from) throws IOException {
     RestorePlan plan = plan(from, Optional.empty(), OptionalLong.empty());
     plan.carryOut(BackupProgress.NONE);

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Backups of running groups, and what becomes of them.
+ * Integration tests for backup and restore.
  *
  * <p>Starting point: {@link io.quorate.it.backup.RestoredGroupsTest}.
  */

@@ -31,13 +31,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One replica whose state machine has things done: by the clock, and in the world outside. */
+/** Tests timers and effects on a single replica. */
 @Timeout(60)
 class ActingTest {
   private static final EffectOptions QUICK =
       EffectOptions.DEFAULT.withAttempts(5, Duration.ofMillis(10), Duration.ofMillis(50));
 
-  /** Orders: {@code reserve o1}, which expires, or {@code accept o1}, which is charged for. */
+  /**
+   * Tracks orders. {@code reserve o1} sets an expiry timer, and {@code accept o1} emits a payment
+   * effect.
+   */
   private static final class Shop implements StateMachine {
     private TreeMap<String, String> orders = new TreeMap<>();
 
@@ -119,7 +122,7 @@ class ActingTest {
       assertThat(attempts.stream().map(each -> each.substring(2)).distinct()).hasSize(1);
       Await.until(
           () -> Collections.disjoint(node.status().counters().keySet(), WAITING),
-          () -> "still waiting: " + node.status().counters());
+          () -> "timers or effects are still pending: " + node.status().counters());
     }
   }
 

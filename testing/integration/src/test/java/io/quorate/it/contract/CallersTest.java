@@ -34,13 +34,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica in the process of its callers, whose code errs, sleeps and waits. */
+/** Tests that an embedded replica tolerates application code that throws or blocks. */
 @Timeout(60)
 class CallersTest {
   private static final byte[] COMMAND = "a".getBytes(StandardCharsets.UTF_8);
   private static final ReadConsistency FRESH = ReadConsistency.LINEARIZABLE;
 
-  /** Does what the query says, and saves its state as the test says. */
+  /** A counter that fails non-empty queries and has a configurable snapshot source. */
   private static final class Moody implements StateMachine {
     private volatile SnapshotSource source = out -> {};
     private int applied;
@@ -53,7 +53,7 @@ class CallersTest {
     @Override
     public byte[] query(byte[] query) {
       if (query.length > 0) {
-        throw new AssertionError("not like this");
+        throw new AssertionError("injected query failure");
       }
       return new byte[] {(byte) applied};
     }
@@ -95,7 +95,8 @@ class CallersTest {
           await(slept);
           return second;
         });
-    // Not by this thread: it would run the callback itself if the answer came first.
+    // Submit from another thread. If the response arrived first, the blocking callback would
+    // otherwise run on the test thread.
     Thread.startVirtualThread(() -> session.submit(COMMAND).thenAccept(first::complete));
     for (int i = 0; i < 20; i++) {
       assertThat(session.submit(COMMAND).join().index()).isPositive();
@@ -114,7 +115,7 @@ class CallersTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // callers may be written without it, or in another language
+  @SuppressWarnings("NullAway") // callers may not use a null checker
   void whatIsNullHarmsNobody() {
     Session session = node.log().openSession().join();
     assertThatNullPointerException().isThrownBy(() -> session.submit(null));
@@ -127,7 +128,7 @@ class CallersTest {
   void aQueryThatEndsInAnErrorIsAnswered() {
     assertThatThrownBy(() -> node.log().read(COMMAND, FRESH).join())
         .hasCauseInstanceOf(CommandFailed.class)
-        .hasMessageContaining("not like this");
+        .hasMessageContaining("injected query failure");
     assertThat(node.log().read(new byte[0], FRESH).join()).containsExactly(0);
   }
 
@@ -143,7 +144,9 @@ class CallersTest {
 
     assertThat(session.submit(COMMAND).join().result()).containsExactly(1);
     machine.source = out -> out.write(1);
-    Await.until(() -> node.status().healthy(), () -> "tries again; " + node.status().health());
+    Await.until(
+        () -> node.status().healthy(),
+        () -> "the snapshot was not retried: " + node.status().health());
   }
 
   @Test

@@ -36,11 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three replicas, of which one at a time does what only the leader is to do. */
+/** Tests leader-only tasks and role listeners. */
 @Timeout(120)
 class LeadingTest {
 
-  /** Remembers who reported in which epoch, one line for each change. */
+  /** Records the node and epoch of each report, skipping consecutive duplicates. */
   private static final class Reports implements StateMachine {
     private final List<String> lines = new ArrayList<>();
 
@@ -102,23 +102,25 @@ class LeadingTest {
     handOver(Optional.of(crashed));
     awaitReportAfter(third);
 
-    // One line for each leadership: after the first report of one there is none of those before.
+    // Each epoch appears once and in order: an old leader cannot write after a new one has.
     assertThat(reports.stream().map(LeadingTest::epoch).toList())
         .isSorted()
         .doesNotHaveDuplicates();
     Await.until(
         () -> leads.stream().filter(lead -> !lead.isOver()).count() == 1,
-        () -> "more than one leadership lasts");
+        () -> "expected exactly one active leadership");
     for (Lead lead : leads) {
       boolean wasOver = lead.isOver();
       boolean failed = failed(lead.submit(bytes("late " + lead.epoch())));
-      assertThat(failed).as("of epoch %s", lead.epoch()).isIn(wasOver, lead.isOver());
+      assertThat(failed).as("submit failed in epoch %s", lead.epoch()).isIn(wasOver, lead.isOver());
     }
     Await.until(
         () -> roles.keySet().stream().allMatch(node -> isToldOf(node, crashed)),
-        () -> "not all know that " + crashed + " leads: " + roles);
+        () -> "not all listeners were notified that " + crashed + " is the leader: " + roles);
     roles.forEach((node, told) ->
-        assertThat(told.stream().map(RoleChange::epoch).toList()).as("of %s", node).isSorted());
+        assertThat(told.stream().map(RoleChange::epoch).toList())
+            .as("epochs reported to %s", node)
+            .isSorted());
   }
 
   private boolean isToldOf(NodeId node, NodeId leader) {
@@ -143,7 +145,7 @@ class LeadingTest {
               if (change.role() == Role.LEADER) {
                 told.countDown();
               }
-              throw new IllegalStateException("a listener that fails");
+              throw new IllegalStateException("injected listener failure");
             })
             .whileLeading(lead -> {
               lead.every(
@@ -151,9 +153,9 @@ class LeadingTest {
                   () -> {
                     runs.countDown();
                     Thread.currentThread().interrupt();
-                    throw new IOException("a task that fails");
+                    throw new IOException("injected periodic task failure");
                   });
-              throw new IOException("a duty that fails");
+              throw new IOException("injected leader task failure");
             })
             .whileLeading(lead -> sleepUntilInterrupted(interrupted))
             .start();
@@ -179,13 +181,16 @@ class LeadingTest {
     return QuorateConfig.parse(hocon, NodeId.of("n1"));
   }
 
-  /** Again, while the others have yet to be heard of, and if a busy machine chose another one. */
+  /**
+   * Transfers leadership. Retries because the followers may not be connected yet, or another
+   * replica may win the election on a busy machine.
+   */
   private void handOver(Optional<NodeId> target) {
     Await.until(
         () ->
             !failed(nodes.get(leader()).transferLeadership(target))
                 && (target.isEmpty() || leader().equals(target.get())),
-        () -> "not to " + target);
+        () -> "could not transfer leadership to " + target);
   }
 
   private static boolean failed(CompletableFuture<?> future) {
@@ -240,7 +245,7 @@ class LeadingTest {
           });
           return leaders.size() == 1;
         },
-        () -> "leaders: " + leaders);
+        () -> "expected one leader, found " + leaders);
     return leaders.getFirst();
   }
 
@@ -254,7 +259,9 @@ class LeadingTest {
     return epoch(reports.getLast());
   }
 
-  /** Leaves what is known if the leader has just lost its place. */
+  /**
+   * Refreshes {@link #reports}. Keeps the previous value if the read fails during a leader change.
+   */
   private void readReports() {
     nodes
         .get(leader())

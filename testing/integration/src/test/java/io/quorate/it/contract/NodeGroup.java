@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Three nodes in this JVM, with real connections and real disks; clients come over the network. */
+/**
+ * A group of three nodes in this JVM that uses real sockets and disks. Clients connect over the
+ * network.
+ */
 final class NodeGroup implements LogGroup {
   private final Map<NodeId, QuorateConfig> configs = new TreeMap<>();
   private final Map<NodeId, QuorateNode> nodes = new TreeMap<>();
@@ -29,8 +32,8 @@ final class NodeGroup implements LogGroup {
   /**
    * Starts the nodes.
    *
-   * @param backend its lines of the configuration
-   * @param folder empty, for the data of all nodes
+   * @param backend the backend's configuration, in HOCON
+   * @param folder an empty directory for the data of all nodes
    */
   NodeGroup(String backend, Path folder) {
     List<Integer> ports = FreePorts.some(3);
@@ -56,7 +59,7 @@ final class NodeGroup implements LogGroup {
     return client.log();
   }
 
-  /** Stops the leader as a crash would, and starts it again. */
+  /** Crashes and restarts the leader. */
   @Override
   public void disturb() {
     disturbances.add(

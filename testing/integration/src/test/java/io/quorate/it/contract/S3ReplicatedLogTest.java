@@ -12,7 +12,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All groups share one endpoint on a folder; each has a prefix of its own. */
+/**
+ * Runs the replicated log contract on S3. All groups share one local server and use different
+ * prefixes.
+ */
 final class S3ReplicatedLogTest extends ReplicatedLogContract {
   private static final AtomicInteger GROUPS = new AtomicInteger();
 
@@ -32,8 +35,8 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
   }
 
   /**
-   * A dead leader is missed after one second instead of three. The probe of the store has tests of
-   * its own, and takes longer than all else here.
+   * Lowers the failure timeout from three seconds to one. Disables the store probe, which is slow
+   * and tested separately.
    */
   @Override
   public LogGroup group() {

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A service of records, without a codec, and its callers. */
+/** Tests the typed client API with a state machine that uses the default record codecs. */
 @Timeout(60)
 class TypedCallsTest {
   private static final ReadConsistency FRESH = ReadConsistency.LINEARIZABLE;
@@ -63,7 +63,8 @@ class TypedCallsTest {
     @Override
     public Balance applyTyped(Command command, ApplyContext context) {
       return switch (command) {
-        case Pay pay when pay.amount < 0 -> throw new IllegalStateException("nobody pays less");
+        case Pay pay when pay.amount < 0 ->
+            throw new IllegalStateException("the amount must not be negative");
         case Pay pay -> new Balance(pay.to, amounts.merge(pay.to, pay.amount, Long::sum));
         case Wait wait -> {
           await();
@@ -196,7 +197,7 @@ class TypedCallsTest {
     TypedSession<Command, Balance> session = log.openSession().join();
     assertThatThrownBy(() -> session.submit(new Pay("ann", -1)).join())
         .hasCauseInstanceOf(CommandFailed.class)
-        .hasMessageContaining("nobody pays less");
+        .hasMessageContaining("the amount must not be negative");
     assertThat(session.submit(new Pay("ann", -1)).handle((receipt, failure) -> failure).join())
         .isInstanceOf(CommandFailed.class);
     assertThatIllegalArgumentException()
@@ -204,7 +205,7 @@ class TypedCallsTest {
         .withMessageStartingWith("Pay.to: ");
   }
 
-  /** A result that nobody can read does not hide that the command took effect. */
+  /** A command is reported as applied even if its result cannot be decoded. */
   @Test
   void anUnreadableResultTellsWhatBecameOfTheCommand() {
     TypedLog<Command, Different, String> other =

@@ -39,13 +39,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What programs name, at its place of today and at that of the first release. */
+/** Tests the public API types and their deprecated equivalents from the first release. */
 @Timeout(60)
 class UserTypesTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** Answers when the test says so. */
+  /** Blocks queries until the test releases them. */
   private static final class Slow extends EchoMachine {
     private volatile CountDownLatch answers = new CountDownLatch(0);
 
@@ -107,7 +107,7 @@ class UserTypesTest {
     }
   }
 
-  /** The name of the thread that runs a callback, which is there before the answer is. */
+  /** Returns the name of the thread that runs a callback registered before the response arrives. */
   private String callbackOf(ReplicatedLog log) {
     machine.answers = new CountDownLatch(1);
     CompletableFuture<String> name =
@@ -129,7 +129,7 @@ class UserTypesTest {
 
   @Test
   void aReportIsASummary() {
-    node.log().openSession().join().close(); // so somebody leads
+    node.log().openSession().join().close(); // waits for a leader
     try (QuorateClient client = QuorateClient.connect(List.of(node.address()))) {
       ReplicaReport report = client.report(N1, Duration.ofSeconds(10)).join();
       ReplicaSummary there = report;

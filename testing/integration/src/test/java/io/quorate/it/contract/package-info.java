@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * What users are promised, tried on real nodes: sockets, disks and threads instead of a simulated
- * world, but the same suite.
+ * Tests the API guarantees on nodes with real sockets, disks and threads, using the same suite as
+ * the simulator.
  *
  * <p>Starting point: {@link io.quorate.it.contract.NodeGroup}.
  */

@@ -16,20 +16,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A receiver that charges once for each key, and is as unreliable as one can be. */
+/** An unreliable HTTP payment service that charges once per idempotency key. */
 final class Bank implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Random random = new Random(7);
   private final Map<String, String> answers = new ConcurrentHashMap<>();
 
-  /** What was charged. */
+  /** The orders that were charged. */
   final List<String> ledger = new CopyOnWriteArrayList<>();
 
-  /** Headers of requests, as they came. */
+  /** The {@code Fencing-Token} headers, in the order received. */
   final List<String> fences = new CopyOnWriteArrayList<>();
 
-  /** When somebody came who was told to come later. */
+  /** The arrival times of requests to the path that responds with {@code Retry-After}. */
   final List<Long> asked = new CopyOnWriteArrayList<>();
 
   Bank() throws IOException {
@@ -45,7 +45,8 @@ final class Bank implements AutoCloseable {
   }
 
   /**
-   * Busy before, at it already, or cut off after the charge: one in two requests gets an answer.
+   * Handles a charge. Half of the requests fail: with 503 before the charge, or with 409 or a
+   * closed connection after it.
    */
   private void charge(HttpExchange exchange) throws IOException {
     try (exchange) {
@@ -65,7 +66,7 @@ final class Bank implements AutoCloseable {
                 return order + " charged";
               });
       if (luck == 1) {
-        return; // without an answer: the connection ends
+        return; // close the connection without a response
       }
       if (luck == 2) {
         exchange.sendResponseHeaders(409, -1);
@@ -81,8 +82,8 @@ final class Bank implements AutoCloseable {
   }
 
   /**
-   * Answers with the status in the path. {@code STATUS/NEXT} redirects to {@code NEXT}, and {@code
-   * later/SECONDS} succeeds at the second request.
+   * Responds with the status in the path. {@code STATUS/NEXT} redirects to {@code NEXT}, and {@code
+   * later/SECONDS} succeeds on the second request.
    */
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
@@ -98,7 +99,7 @@ final class Bank implements AutoCloseable {
           exchange.getResponseHeaders().add("Location", "/answers/" + path[3]);
         }
       }
-      byte[] body = Orders.bytes("because\nof this");
+      byte[] body = Orders.bytes("response\nbody");
       exchange.sendResponseHeaders(status, body.length);
       exchange.getResponseBody().write(body);
     }

@@ -15,8 +15,8 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 
 /**
- * A database in this JVM, with invoices and what {@code JdbcEffects} needs; it ends with its last
- * connection.
+ * An in-memory H2 database with an invoices table and the table for {@code JdbcEffects}. It is
+ * dropped when its last connection closes.
  */
 final class Database implements DataSource, AutoCloseable {
   private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=10000";
@@ -38,7 +38,7 @@ final class Database implements DataSource, AutoCloseable {
     }
   }
 
-  /** The first column, in order. */
+  /** Runs a query and returns the values of the first column. */
   List<String> ask(String query) throws SQLException {
     List<String> values = new ArrayList<>();
     try (Statement created = first.createStatement();
@@ -90,7 +90,7 @@ final class Database implements DataSource, AutoCloseable {
 
   @Override
   public <T> T unwrap(Class<T> type) throws SQLException {
-    throw new SQLException("there is nothing below it");
+    throw new SQLException("this data source is not a wrapper");
   }
 
   @Override

@@ -63,7 +63,7 @@ class HttpEffectsTest {
   void whatHoldsForNowIsTriedAgain(int status) {
     assertThatThrownBy(() -> answer(status + ""))
         .isInstanceOf(IOException.class)
-        .hasMessageEndingWith(status + " because of this");
+        .hasMessageEndingWith(status + " response body");
   }
 
   @ParameterizedTest
@@ -71,10 +71,10 @@ class HttpEffectsTest {
   void whatIsRefusedIsGivenUp(int status) {
     assertThatThrownBy(() -> answer(status + ""))
         .isInstanceOf(GivenUp.class)
-        .hasMessageEndingWith(status + " because of this");
+        .hasMessageEndingWith(status + " response body");
   }
 
-  /** An earlier attempt may have made the charge, and these answers do not say. */
+  /** These statuses do not show whether an earlier attempt made the charge. */
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308, 401, 403, 404, 405, 407, 413, 421, 431, 499})
   void anAnswerThatIsNoVerdictNeverReachesOnRefused(int status) {

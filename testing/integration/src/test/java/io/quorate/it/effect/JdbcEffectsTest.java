@@ -52,7 +52,7 @@ class JdbcEffectsTest {
           (order, attempt) -> {
             byte[] answer = invoices.handle(order, attempt);
             if (attempts.incrementAndGet() % 2 == 0) {
-              throw new IOException("nobody learns that it is done");
+              throw new IOException("injected failure after the commit");
             }
             return answer;
           },
@@ -95,7 +95,7 @@ class JdbcEffectsTest {
       try {
         return invoices.handle(order, attempt);
       } catch (SQLException e) {
-        // the database had to choose between two transactions; the next attempt comes
+        // The transaction conflicted with another one, so retry.
       }
     }
   }

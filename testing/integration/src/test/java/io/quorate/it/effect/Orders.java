@@ -23,9 +23,9 @@ import java.time.Duration;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Orders of which each has one effect, whose answer says what became of it. */
+/** A state machine that emits one effect per order and records its outcome. */
 final class Orders implements StateMachine {
-  /** Soon again, and often enough for any receiver here. */
+  /** A short backoff, with enough attempts for the unreliable receivers in these tests. */
   static final EffectOptions QUICK =
       EffectOptions.DEFAULT
           .withTimeout(Duration.ofSeconds(5))
@@ -40,7 +40,8 @@ final class Orders implements StateMachine {
       orders.put(words[0], "open");
       context.emit(Effect.of("orders", command));
     } else {
-      orders.merge(words[0], words[1], (before, now) -> before.equals("open") ? now : "told twice");
+      orders.merge(
+          words[0], words[1], (before, now) -> before.equals("open") ? now : "completed twice");
     }
     return new byte[0];
   }
@@ -52,15 +53,18 @@ final class Orders implements StateMachine {
 
   @Override
   public SnapshotSource capture() {
-    throw new UnsupportedOperationException("too few orders for a snapshot");
+    throw new UnsupportedOperationException("snapshots are not supported");
   }
 
   @Override
   public void restore(InputStream in, int version) {
-    throw new UnsupportedOperationException("there was no snapshot");
+    throw new UnsupportedOperationException("snapshots are not supported");
   }
 
-  /** Orders o1, o2 and so on at a replica with this handler, until each is what it should be. */
+  /**
+   * Starts a replica with the handler, submits orders o1, o2 and so on, and waits until all reach
+   * the expected state.
+   */
   static void order(int count, String become, EffectHandler handler, Path folder)
       throws IOException {
     String hocon =
@@ -80,7 +84,7 @@ final class Orders implements StateMachine {
     return text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
   }
 
-  /** An attempt at the effect with this key. */
+  /** Returns the first attempt of the effect with this key. */
   static Attempt attempt(String key, long epoch) {
     return new Attempt(key, epoch, 1, false, Duration.ofSeconds(5));
   }

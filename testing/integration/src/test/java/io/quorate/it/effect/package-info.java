@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Handlers of effects with the receivers that they are for. */
+/** Tests the HTTP, JDBC and S3 effect handlers against local servers. */
 @NullMarked
 package io.quorate.it.effect;
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Writes without a pause, while all replicas are killed at a time and started again. */
+/** Kills all replicas at once under continuous writes, and restarts them. */
 final class AllKilled {
   private static final int WRITES_BEFORE = 2000;
   private static final int WRITES_AFTER = 500;
@@ -19,9 +19,9 @@ final class AllKilled {
   private AllKilled() {}
 
   /**
-   * Fails unless every acknowledged write is there afterwards, and the same sessions go on.
+   * Asserts that every acknowledged write survives, and that existing sessions keep working.
    *
-   * @param prefix of keys that nobody else uses
+   * @param prefix a key prefix that no other test uses
    */
   static void run(ReplicaGroup group, QuorateClient client, String prefix) {
     Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -53,7 +53,7 @@ final class AllKilled {
     assertThat(keysAndValues(client, prefix)).containsExactlyInAnyOrderElementsOf(acknowledged);
   }
 
-  /** Keys, after a look at their values. */
+  /** Returns all keys with the prefix, and checks their values. */
   private static Set<String> keysAndValues(QuorateClient client, String prefix) {
     Set<String> keys = new TreeSet<>();
     for (Item item : Contents.of(client, prefix, ReadConsistency.LINEARIZABLE)) {

@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * A state of any size that takes no memory: a number that each command raises, and as many
- * mebibytes of reckoned noise as {@code grow N} says. So what a process needs beside is what the
- * replica needs.
+ * A counter whose snapshots are padded with N MiB of pseudorandom data after the command {@code
+ * grow N}. The padding is never held in memory, so the memory use of the process reflects only the
+ * replica's overhead.
  */
 public final class BulkMachine implements StateMachine {
   private static final int BLOCK_BYTES = 1 << 20;
@@ -66,7 +66,7 @@ public final class BulkMachine implements StateMachine {
     blocks = data.readInt();
     for (int block = 0; block < blocks; block++) {
       if (!Arrays.equals(data.readNBytes(BLOCK_BYTES), noise(block))) {
-        throw new IOException("block " + block + " is another one");
+        throw new IOException("block " + block + " has unexpected content");
       }
     }
   }

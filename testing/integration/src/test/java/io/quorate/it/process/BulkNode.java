@@ -8,7 +8,7 @@ import io.quorate.node.QuorateNode;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
-/** One replica of {@link BulkMachine}, for a process of its own; runs until it is killed. */
+/** Runs a replica of {@link BulkMachine} until the process is killed. */
 public final class BulkNode {
   private BulkNode() {}
 

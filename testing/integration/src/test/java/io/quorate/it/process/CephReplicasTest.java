@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Three processes with their log in a bucket of an S3 server that is not ours: run by {@code
- * external.sh ceph}, which also gives them their credentials.
+ * Tests three replica processes whose log is in a Ceph bucket. Run it with {@code external.sh
+ * ceph}, which provides the credentials.
  */
 @Tag("external")
 @Timeout(900)

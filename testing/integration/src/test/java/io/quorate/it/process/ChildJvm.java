@@ -18,14 +18,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code quorate} command in a JVM of its own, with the class path of this one. What it prints
- * goes to files, for assertions and for the message of a failure. None outlives this JVM.
+ * Runs the {@code quorate} command in a child JVM with this JVM's class path. All children are
+ * killed when this JVM exits.
  *
- * <p>Files and not pipes: with a pipe the last words of a process can be lost between the reader
- * and the JVM's own clearing up after the process.
+ * <p>Output is redirected to files for assertions and failure messages. With pipes, the last lines
+ * could be lost when the JVM cleans up the exited process.
  */
 final class ChildJvm implements AutoCloseable {
-  /** The class of the {@code quorate} command. */
+  /** The main class of the {@code quorate} command. */
   static final String MAIN = "io.quorate.cli.Main";
 
   private static final AtomicInteger STARTED = new AtomicInteger();
@@ -50,16 +50,18 @@ final class ChildJvm implements AutoCloseable {
     RUNNING.add(process);
   }
 
-  /** Starts {@code quorate} with these arguments, in a folder that also gets what it prints. */
+  /**
+   * Starts {@code quorate} in the given working directory, which also receives the output files.
+   */
   static ChildJvm start(String name, Path folder, List<String> arguments) {
     return start(
         name, folder, ProductClasses.options(), ProductClasses.classPath(), MAIN, arguments);
   }
 
   /**
-   * The same on another machine.
+   * Starts {@code quorate} in a custom environment.
    *
-   * @param options of the JVM
+   * @param options additional JVM options
    */
   static ChildJvm startOn(
       Machine machine, String name, Path folder, List<String> options, List<String> arguments) {
@@ -67,10 +69,10 @@ final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * What a process finds around it.
+   * The environment of a child process.
    *
-   * @param language {@code LC_ALL}; null for that of the tests
-   * @param err where standard error goes; null for a file of the process
+   * @param language the value of {@code LC_ALL}, or null to inherit it
+   * @param err the target of standard error, or null for a new file
    */
   record Machine(@Nullable String language, @Nullable Path err) {}
 
@@ -117,7 +119,7 @@ final class ChildJvm implements AutoCloseable {
             .directory(folder.toFile())
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
-    builder.environment().remove("JAVA_TOOL_OPTIONS"); // the JVM would say so on the screen
+    builder.environment().remove("JAVA_TOOL_OPTIONS"); // avoids the "Picked up" notice
     builder.environment().remove("JDK_JAVA_OPTIONS");
     if (machine.language != null) {
       builder.environment().put("LC_ALL", machine.language);
@@ -129,20 +131,23 @@ final class ChildJvm implements AutoCloseable {
     }
   }
 
-  /** Waits for a line on standard output and returns it; fails if the process ends before. */
+  /**
+   * Returns the first matching line of standard output, waiting if necessary. Fails if the process
+   * exits first.
+   */
   String awaitLine(Predicate<String> wanted) {
     Await.until(
         () -> !isAlive() || out().lines().anyMatch(wanted),
-        () -> name + " did not print what was waited for" + output());
+        () -> name + " did not print the expected line" + output());
     Optional<String> line = out().lines().filter(wanted).findFirst();
-    return line.orElseThrow(() -> new AssertionError(name + " ended too early" + output()));
+    return line.orElseThrow(() -> new AssertionError(name + " exited unexpectedly" + output()));
   }
 
-  /** Waits for the end of the process; returns its exit code. */
+  /** Waits for the process to exit, and returns its exit status. */
   int awaitExit() {
     try {
       if (!process.waitFor(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new AssertionError(name + " does not end" + output());
+        throw new AssertionError(name + " did not exit in time" + output());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -152,12 +157,12 @@ final class ChildJvm implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** SIGTERM. */
+  /** Sends SIGTERM without waiting for the process to exit. */
   void terminate() {
     process.destroy();
   }
 
-  /** SIGKILL; does not wait. */
+  /** Sends SIGKILL without waiting for the process to exit. */
   void kill() {
     process.destroyForcibly();
   }
@@ -166,30 +171,30 @@ final class ChildJvm implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** What it has printed on standard output. */
+  /** Returns the standard output so far. */
   String out() {
     return read(out);
   }
 
-  /** What it has printed on standard error. */
+  /** Returns the standard error output so far. */
   String err() {
     return read(err);
   }
 
   private static String read(Path file) {
     try {
-      return Files.isRegularFile(file) ? Files.readString(file) : ""; // nothing ends a pipe
+      return Files.isRegularFile(file) ? Files.readString(file) : ""; // a pipe would block
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** All that it has printed, for messages. */
+  /** Returns both output streams, for failure messages. */
   String output() {
     return "\n--- " + name + ", standard output\n" + out() + "--- standard error\n" + err();
   }
 
-  /** Kills it if it still runs. */
+  /** Kills the process if it is still running. */
   @Override
   public void close() {
     kill();

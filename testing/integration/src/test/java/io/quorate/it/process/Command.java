@@ -8,11 +8,11 @@ import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a {@code quorate} command came to.
+ * The result of a {@code quorate} command.
  *
- * @param code exit code
- * @param out what it printed on standard output
- * @param err what it printed on standard error
+ * @param code the exit status
+ * @param out the standard output
+ * @param err the standard error output
  */
 public record Command(int code, String out, String err) {
 
@@ -28,7 +28,7 @@ public record Command(int code, String out, String err) {
     return new Command(code, out.toString(), err.toString());
   }
 
-  /** Runs a command in this process, on a thread of its own. */
+  /** Runs a command in this process, on a new thread. */
   static CompletableFuture<Command> inBackground(String... arguments) {
     CompletableFuture<Command> result = new CompletableFuture<>();
     Thread thread =

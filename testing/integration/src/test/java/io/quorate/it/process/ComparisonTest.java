@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code quorate compare}, with times that are too short for figures but not for faults. */
+/**
+ * Tests {@code quorate compare} with runs that are long enough to inject faults, but too short to
+ * measure performance.
+ */
 @Timeout(300)
 @Tag("full")
 class ComparisonTest {
@@ -34,7 +37,7 @@ class ComparisonTest {
             "raft,vsr,s3",
             "--reads",
             "20%",
-            // Other tests need the processors, too.
+            // Limit the rate, because other tests share the CPUs.
             "--rate",
             "500/s",
             "--warmup",
@@ -59,7 +62,7 @@ class ComparisonTest {
     }
     assertThat(run(json, "raft").get("figures").has("requestsPerThousand")).isFalse();
     JsonNode store = run(json, "s3").get("figures");
-    // One a batch, and hedges: how many these are on a busy machine is no matter of this test.
+    // One PUT per batch, plus hedged requests, whose number depends on machine load.
     assertThat(store.get("putsPerBatch").doubleValue()).isBetween(0.9, 2.0);
     assertThat(store.get("requestsPerThousand").doubleValue()).isPositive();
     assertThat(store.get("requestDollarsPerMillion").doubleValue()).isPositive();

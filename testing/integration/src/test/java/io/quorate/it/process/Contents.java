@@ -12,13 +12,13 @@ import io.quorate.samples.kv.KvResult.Page;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is in the store. */
+/** Reads and checks the contents of the key-value store. */
 public final class Contents {
   private static final int PAGE_ITEMS = 1000;
 
   private Contents() {}
 
-  /** All keys with a prefix, in ascending order. */
+  /** Returns all items with a key prefix, in ascending order. */
   static List<Item> of(QuorateClient client, String prefix, ReadConsistency consistency) {
     KvClient store = KvClient.reading(client.log());
     List<Item> items = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class Contents {
     return KvClient.reading(client.log()).get(key, ReadConsistency.LINEARIZABLE).join().isPresent();
   }
 
-  /** The value of a key that must be there. */
+  /** Returns the value of a key that must exist. */
   static String valueOf(QuorateClient client, String key) {
     List<Item> items = of(client, key, ReadConsistency.LINEARIZABLE);
     assertThat(items).hasSize(1);
@@ -45,8 +45,8 @@ public final class Contents {
   }
 
   /**
-   * Fails unless the keys of a generated load are all there, once each, and were written in their
-   * order: a line that was applied again later would have a revision above the next key's.
+   * Asserts that all generated keys were written exactly once and in order. A write that was
+   * applied again later would have a higher revision than the next key.
    */
   public static void assertLoadedOnce(QuorateClient client, String prefix, int count) {
     List<Item> items = of(client, prefix, ReadConsistency.LINEARIZABLE);
@@ -54,7 +54,7 @@ public final class Contents {
     for (int i = 0; i < count; i++) {
       Item item = items.get(i);
       if (!item.key().equals(key(prefix, i + 1))) {
-        throw new AssertionError("instead of " + key(prefix, i + 1) + " there is " + item.key());
+        throw new AssertionError("expected key " + key(prefix, i + 1) + ", found " + item.key());
       }
       if (i > 0 && item.revision() <= items.get(i - 1).revision()) {
         throw new AssertionError(items.get(i - 1) + " was written after " + item);
@@ -62,7 +62,7 @@ public final class Contents {
     }
   }
 
-  /** Name of a key of a generated load, from 1. */
+  /** Returns the generated key for a line number, starting at 1. */
   static String key(String prefix, int line) {
     return String.format("%s%09d", prefix, line);
   }

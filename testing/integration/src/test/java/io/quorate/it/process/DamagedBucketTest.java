@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A bucket that somebody has put back, exchanged or damaged: the replica stops itself with one
- * sentence and changes nothing; with the right objects back, everything is there.
+ * Tests a bucket that was rolled back, swapped or corrupted. The replica must halt with a one-line
+ * error and leave the bucket unchanged. Once the objects are restored, all data must be readable.
  */
 @Tag("slow")
 @Timeout(300)
@@ -35,7 +35,7 @@ class DamagedBucketTest {
   private QuorateClient client;
   private List<Item> written;
 
-  /** A replica that has written some, and was killed. */
+  /** Starts a replica, writes some keys, and kills it. */
   @BeforeEach
   void write() throws IOException {
     group =
@@ -83,7 +83,7 @@ class DamagedBucketTest {
 
     assertStopsItself("/orders/root went back to version 1", "the bucket was restored from a copy");
 
-    assertThat(Files.mismatch(root, old)).as("the root was left alone").isEqualTo(-1);
+    assertThat(Files.mismatch(root, old)).as("the root is unchanged").isEqualTo(-1);
     Files.delete(root);
     Files.move(newest, root);
     assertEverythingIsThere();
@@ -112,7 +112,7 @@ class DamagedBucketTest {
 
     assertStopsItself("/orders/root is gone");
 
-    assertThat(root).as("nothing was founded anew").doesNotExist();
+    assertThat(root).as("no new group was created").doesNotExist();
     Files.move(aside, root);
     assertEverythingIsThere();
   }
@@ -124,16 +124,19 @@ class DamagedBucketTest {
     byte[] damaged = sound.clone();
     damaged[damaged.length / 2] ^= 4;
     Files.write(slot, damaged);
-    Files.move(group.data(NODE), folder.resolve("cache")); // so that the bucket is read
+    Files.move(group.data(NODE), folder.resolve("cache")); // forces a read from the bucket
 
     assertStopsItself("/orders/log/", "000000003");
 
-    assertThat(Files.readAllBytes(slot)).as("the slot was left alone").isEqualTo(damaged);
+    assertThat(Files.readAllBytes(slot)).as("the slot is unchanged").isEqualTo(damaged);
     Files.write(slot, sound);
     assertEverythingIsThere();
   }
 
-  /** Ends with 1, and with one line that says why. */
+  /**
+   * Asserts that the replica exits with status 1 and a one-line error that contains the given
+   * texts.
+   */
   private void assertStopsItself(String... words) {
     ReplicaProcess process = group.startOnly(NODE);
     int code = process.awaitExit();
@@ -154,7 +157,7 @@ class DamagedBucketTest {
     return found.getFirst();
   }
 
-  /** Files of the objects whose key ends so. */
+  /** Returns the files of the objects whose keys have this suffix. */
   private List<Path> files(String end) throws IOException {
     try (Stream<Path> all = Files.walk(bucket())) {
       List<Path> found = all.filter(file -> file.toString().endsWith(end + ".object")).toList();

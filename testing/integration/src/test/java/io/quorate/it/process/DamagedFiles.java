@@ -16,11 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bits that flip in the files of a replica that does not run. */
+/** Corrupts the files of a stopped replica. */
 final class DamagedFiles {
   private DamagedFiles() {}
 
-  /** Flips bits of a few bytes. */
+  /** Flips bits in up to eight bytes, starting at the given offset. */
   static void flip(Path file, long at) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < 8 && at + i >= 0 && at + i < bytes.length; i++) {
@@ -29,7 +29,7 @@ final class DamagedFiles {
     Files.write(file, bytes);
   }
 
-  /** Files with this ending; there must be some. */
+  /** Returns the files with this suffix, and asserts that there is at least one. */
   static List<Path> files(Path directory, String end) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       List<Path> found =
@@ -39,23 +39,23 @@ final class DamagedFiles {
     }
   }
 
-  /** Damages what the words say, in a folder whose log is of this kind. */
+  /** Corrupts the named part of a data directory. */
   static void damage(Path data, LogKind kind, String what) throws IOException {
     Path log = data.resolve("log");
     String end = kind == LogKind.ROCKSDB ? ".log" : ".segment";
     switch (what) {
-      case "log in the middle" -> {
+      case "middle of log" -> {
         for (Path file : files(log, end)) {
           flip(file, used(file) / 2);
         }
       }
-      case "log at its end" -> {
+      case "end of log" -> {
         for (Path file : files(log, end)) {
           flip(file, used(file) - 8);
         }
       }
       case "marker", "identity" -> flip(data.resolve(what), Files.size(data.resolve(what)) / 4);
-      case "files of the log" -> {
+      case "log files" -> {
         if (kind == LogKind.ROCKSDB) {
           for (Path file : files(log, "")) {
             if (String.valueOf(file.getFileName()).startsWith("MANIFEST")) {
@@ -72,7 +72,7 @@ final class DamagedFiles {
     }
   }
 
-  /** Where the bytes of a file end that are not zero: a segment has its full length at once. */
+  /** Returns the length of a file without trailing zeros, since segments are preallocated. */
   private static long used(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     int end = bytes.length;
@@ -82,7 +82,7 @@ final class DamagedFiles {
     return end;
   }
 
-  /** Makes entries in the log unreadable; their headers stay known. */
+  /** Corrupts log entries, but leaves their header copies intact. */
   static void flipEntries(Path data, LogKind kind) throws IOException {
     Path largest = null;
     for (Path file : files(data.resolve("log"), kind == LogKind.ROCKSDB ? ".sst" : ".segment")) {
@@ -91,7 +91,7 @@ final class DamagedFiles {
     assertThat(inspected(data)).startsWith("sound");
     long at = used(largest) / 3;
     flip(largest, at);
-    while (inspected(data).startsWith("sound")) { // it was a block, which stands there twice
+    while (inspected(data).startsWith("sound")) { // hit a redundant block; undo and try again
       flip(largest, at);
       at += 100;
       flip(largest, at);
@@ -99,7 +99,7 @@ final class DamagedFiles {
     assertThat(inspected(data)).startsWith("damaged");
   }
 
-  /** What {@code admin inspect} prints of everything in the log. */
+  /** Returns the full output of {@code admin inspect}. */
   static String told(Path data) {
     StringWriter text = new StringWriter();
     LogInspector.Verdict unused =
@@ -107,7 +107,7 @@ final class DamagedFiles {
     return text.toString();
   }
 
-  /** What {@code admin inspect} says of the log. */
+  /** Returns the verdict of {@code admin inspect}. */
   static String inspected(Path data) {
     InspectionText nowhere = new InspectionText(new PrintWriter(Writer.nullWriter()));
     return LogInspector.inspect(data, nowhere).text();

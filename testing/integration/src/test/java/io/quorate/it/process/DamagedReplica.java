@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica whose files were damaged while it did not run, with one kind of log. */
+/** Base class for tests that corrupt the files of a stopped replica and restart it. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class DamagedReplica {
@@ -49,18 +49,17 @@ abstract class DamagedReplica {
   }
 
   /**
-   * Whatever is damaged: either it is refused, or it can be mended from what is there and from the
-   * others; but never does the replica serve anything else than what was written.
+   * The replica must either refuse to start or repair the damage. It must never serve corrupt data.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"log in the middle", "log at its end", "marker"})
+  @ValueSource(strings = {"middle of log", "end of log", "marker"})
   void damagedFiles(String what) throws IOException {
     DamagedFiles.damage(victim.files(), kind, what);
 
     ReplicaProcess process = victim.group().startOnly(Victim.NODE);
     Await.until(
         () -> !process.isAlive() || process.out().contains("is ready"),
-        () -> "it neither starts nor ends" + process.output());
+        () -> "the replica neither started nor exited" + process.output());
 
     if (process.isAlive()) {
       victim.assertComesBack();
@@ -72,9 +71,9 @@ abstract class DamagedReplica {
     }
   }
 
-  /** Damage that hides who it is, or what its log is. */
+  /** The replica must refuse to start if it cannot determine its identity or open its log. */
   @ParameterizedTest
-  @ValueSource(strings = {"identity", "files of the log"})
+  @ValueSource(strings = {"identity", "log files"})
   void filesThatTellNothing(String what) throws IOException {
     DamagedFiles.damage(victim.files(), kind, what);
 
@@ -83,11 +82,11 @@ abstract class DamagedReplica {
     victim.assertNothingLost();
   }
 
-  /** A bad block under entries whose headers are known: nobody need do anything. */
+  /** Corrupt entries with intact header copies are repaired without operator action. */
   @Test
   void damagedEntriesAreMendedFromTheOthers() throws IOException {
     if (kind == LogKind.ROCKSDB) {
-      victim.restart(); // moves what the write-ahead log holds into table files
+      victim.restart(); // flushes RocksDB's write-ahead log to SST files
     }
     DamagedFiles.flipEntries(victim.files(), kind);
 

@@ -5,7 +5,7 @@ package io.quorate.it.process;
 import io.quorate.disk.LogKind;
 import org.junit.jupiter.api.Tag;
 
-/** A replica with damaged files, its log in segment files. */
+/** Runs the file corruption tests on the segment log store. */
 @Tag("full")
 final class DamagedReplicaTest extends DamagedReplica {
   DamagedReplicaTest() {

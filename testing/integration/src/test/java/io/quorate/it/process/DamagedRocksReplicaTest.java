@@ -5,7 +5,7 @@ package io.quorate.it.process;
 import io.quorate.disk.LogKind;
 import org.junit.jupiter.api.Tag;
 
-/** A replica with damaged files, its log in RocksDB. */
+/** Runs the file corruption tests on the RocksDB log store. */
 @Tag("slow")
 final class DamagedRocksReplicaTest extends DamagedReplica {
   DamagedRocksReplicaTest() {

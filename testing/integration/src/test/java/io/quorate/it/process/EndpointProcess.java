@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** {@code quorate s3 serve} in a process of its own, always at the same port and folder. */
+/**
+ * Runs {@code quorate s3 serve} in a child process that keeps its port and directory across
+ * restarts.
+ */
 final class EndpointProcess implements AutoCloseable {
   private final Path folder;
   private final int port;
@@ -19,7 +22,10 @@ final class EndpointProcess implements AutoCloseable {
     this.jvm = launch();
   }
 
-  /** Starts it; it answers on return. Objects and what it prints go below the folder. */
+  /**
+   * Starts the server and waits until it is ready. Its objects and output are stored in the given
+   * directory.
+   */
   static EndpointProcess start(Path folder) throws IOException {
     EndpointProcess endpoint = new EndpointProcess(folder, FreePorts.one());
     String unused = endpoint.awaitReady();
@@ -38,7 +44,7 @@ final class EndpointProcess implements AutoCloseable {
   }
 
   /**
-   * {@code kill -9}: its clients lose their connections; then it is started on its folder again.
+   * Kills the server with SIGKILL, which drops all connections, and restarts it with the same data.
    */
   void killAndStartAgain() {
     jvm.close();

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A thousand groups in one process, each with one replica that has nothing to do, in a JVM of their
- * own with the options of {@code ./quorate}. Takes two minutes and 6,000 open files.
+ * Measures 1,000 idle single-replica groups in a child JVM with the options of {@code ./quorate}.
+ * Takes two minutes and needs 6,000 file descriptors.
  */
 @Tag("slow")
-@EnabledOnOs(OS.LINUX) // no other system tells what it needs to know
+@EnabledOnOs(OS.LINUX) // resident memory is only measured on Linux
 class IdleGroupsTest {
   private static final int GROUPS = 1000;
   private static final double RESIDENT_MEBIBYTES_MAX = 2048;
@@ -40,7 +40,7 @@ class IdleGroupsTest {
         .isPositive()
         .isLessThan(RESIDENT_MEBIBYTES_MAX);
     assertThat(figures.get("threads").asInt())
-        .as("one for each replica, and those of the process")
+        .as("thread count (one per replica, plus shared threads)")
         .isLessThan(GROUPS + 100);
   }
 

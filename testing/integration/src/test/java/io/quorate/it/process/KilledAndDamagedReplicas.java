@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three processes of one backend with default timeouts: killed under load, all at a time, and
- * damaged on disk.
+ * Base class for crash and disk corruption tests on three replica processes with default timeouts.
  */
 abstract class KilledAndDamagedReplicas extends KilledReplicas {
 
@@ -34,7 +33,7 @@ abstract class KilledAndDamagedReplicas extends KilledReplicas {
     AllKilled.run(group, client, "b-");
   }
 
-  /** A bad block under entries that it had acknowledged: nobody need do anything. */
+  /** Acknowledged entries that become corrupt are repaired without operator action. */
   @Test
   void damagedEntriesAreMendedFromTheOthersAndStatusShowsIt() throws IOException {
     String victim = "n3";
@@ -43,7 +42,7 @@ abstract class KilledAndDamagedReplicas extends KilledReplicas {
             "kv", "load", "--config", group.config(), "--generate", "500", "--key-prefix", "c-");
     assertThat(load.code()).as(load.err()).isZero();
     group.awaitCaughtUp(client);
-    restart(victim); // moves what the write-ahead log holds into table files
+    restart(victim); // flushes RocksDB's write-ahead log to SST files
     kill(victim);
     DamagedFiles.flipEntries(group.data(victim), LogKind.ROCKSDB);
 

@@ -15,8 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three processes, some of them killed, under load: nothing acknowledged is lost, nothing is
- * applied twice, and the group goes on.
+ * Kills Raft replica processes under load. The group must stay available, and must neither lose nor
+ * duplicate acknowledged writes.
  */
 class KilledReplicasTest extends KilledReplicas {
 
@@ -52,7 +52,7 @@ class KilledReplicasTest extends KilledReplicas {
         String reached = Contents.key("c-", keys * share / 4);
         Await.until(
             () -> Contents.has(client, reached) || !loader.isAlive(),
-            () -> "the load makes no progress" + loader.output());
+            () -> "the load made no progress" + loader.output());
         loader.kill();
         assertThat(loader.awaitExit()).as("killed by a signal" + loader.output()).isEqualTo(137);
       }

@@ -13,19 +13,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three processes with default settings, their log in a bucket that a fourth one serves: like
- * {@code samples/conf/s3-3.conf}. Replicas and server are killed under load: nothing acknowledged
- * is lost, nothing is applied twice, and the group goes on. Only the probe at each start is off: it
- * has tests of its own, and many starts here.
+ * Kills S3 replica processes and the S3 server under load. The group must recover, and must neither
+ * lose nor duplicate acknowledged writes. The settings match {@code samples/conf/s3-3.conf}, except
+ * that the startup probe is disabled to speed up restarts. It is tested separately.
  */
 class KilledS3ReplicasTest extends KilledReplicas {
-  /** Longest time without progress when a leader dies. */
+  /** The maximum time without progress after a leader crash. */
   private static final Duration TAKE_OVER_MAX = Duration.ofSeconds(8);
 
-  /** What a machine that has more to do than it can is granted on top. */
+  /** Additional time allowed on an overloaded machine. */
   private static final Duration BUSY_ALLOWANCE = Duration.ofSeconds(7);
 
-  /** Longest time without progress when a leader hands over; well below 1 s on a quiet machine. */
+  /**
+   * The maximum time without progress during a leadership transfer, which takes well under 1 s on
+   * an idle machine.
+   */
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
 
   @AutoClose private EndpointProcess endpoint;

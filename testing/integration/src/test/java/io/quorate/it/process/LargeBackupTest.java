@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A state that is larger than the memory of all processes: a group is backed up under load, and
- * becomes one of another backend.
+ * Backs up a state that exceeds the heap of every process under load, and restores it to a
+ * different backend.
  */
 @Tag("slow")
 @Timeout(600)
@@ -69,14 +69,14 @@ class LargeBackupTest {
         for (int i = 0; i < OUTSTANDING; i++) {
           load(client, answers, slowestNanos, ending);
         }
-        Await.until(() -> answers.get() > 1000, () -> "no load");
+        Await.until(() -> answers.get() > 1000, () -> "the load made no progress");
         acknowledged = answers.get();
         run("backup", "--to", backup, "--config", old.toString());
         ending.set(true);
         say(
-            "commands meanwhile: "
+            "commands during the backup: "
                 + (answers.get() - acknowledged)
-                + ", the slowest took "
+                + ", maximum latency: "
                 + slowestNanos.get() / 1_000_000
                 + " ms");
       }
@@ -96,7 +96,7 @@ class LargeBackupTest {
                     client.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join(),
                     StandardCharsets.UTF_8)
                 .split(" ", 2);
-        say("first answer of the new group after " + millisSince(begun) + " ms");
+        say("first response from the restored group after " + millisSince(begun) + " ms");
         assertThat(Long.parseLong(state[0])).isGreaterThan(acknowledged);
         assertThat(state[1]).isEqualTo(Integer.toString(MEBIBYTES));
         submit(client, "more").join();
@@ -162,7 +162,7 @@ class LargeBackupTest {
             });
   }
 
-  /** What each process had resident at most, where the system tells it. */
+  /** Prints the peak resident memory of each child process, if {@code /proc} is available. */
   private static void memory() throws IOException {
     for (ProcessHandle child : ProcessHandle.current().children().toList()) {
       Path status = Path.of("/proc", Long.toString(child.pid()), "status");

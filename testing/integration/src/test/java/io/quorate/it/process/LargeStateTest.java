@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A state in RocksDB, as large as {@code quorate.test.mebibytes} says: commands go on while
- * snapshots of it are taken, a replica restarts, and one that never had it is sent a snapshot.
+ * Tests snapshots under load, restarts and snapshot transfer with a large RocksDB state. The
+ * property {@code quorate.test.mebibytes} sets its size.
  */
 @Tag("slow")
 @Timeout(7200)
@@ -52,7 +52,7 @@ class LargeStateTest {
   private final AtomicLong longestApplyNanos = new AtomicLong();
   private final AtomicLong longestCaptureNanos = new AtomicLong();
 
-  /** Each command, a number, gives 64 keys a value of noise. */
+  /** A state machine that writes random values to 64 keys per command. */
   private final class Noise implements RocksStateMachine, AutoCloseable {
     private final RocksState state;
 
@@ -70,7 +70,7 @@ class LargeStateTest {
       long begun = busyNanos();
       long first = ByteBuffer.wrap(command).getLong() % COMMANDS * VALUES_A_COMMAND;
       for (int i = 0; i < VALUES_A_COMMAND; i++) {
-        byte[] noise = new byte[VALUE_BYTES / 4]; // the rest is zeros: data of users packs, too
+        byte[] noise = new byte[VALUE_BYTES / 4]; // padded with zeros to be compressible
         new SplittableRandom(context.index() + i).nextBytes(noise);
         byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(first + i).array();
         state.put(key, Arrays.copyOf(noise, VALUE_BYTES));
@@ -99,8 +99,8 @@ class LargeStateTest {
   }
 
   /**
-   * The time, without that for which this thread was ready and others had the processors: pauses
-   * are to tell of the state, whatever else the machine does.
+   * Returns the monotonic time minus this thread's run queue delay, so that other processes do not
+   * inflate the measured pauses.
    */
   private static long busyNanos() {
     Path scheduled = Path.of("/proc/thread-self/schedstat");
@@ -115,7 +115,6 @@ class LargeStateTest {
     }
   }
 
-  /** A replica and its state. */
   private record Replica(QuorateNode node, Noise machine) implements AutoCloseable {
     static Replica start(QuorateConfig config, Noise machine) {
       return new Replica(QuorateNode.start(config, machine), machine);
@@ -151,18 +150,19 @@ class LargeStateTest {
     Replica first = start(group, NodeId.of("n1"));
     Replica second = MEMBERS > 1 ? start(group, NodeId.of("n2")) : first;
     try {
-      Await.until(() -> first.node.status().protocol().leader() != null, () -> "nobody leads");
+      Await.until(
+          () -> first.node.status().protocol().leader() != null, () -> "no leader was elected");
       long begun = System.nanoTime();
       load(first.node, 0, () -> false);
       say("%d MiB of state written in %d ms", MEBIBYTES, millisSince(begun));
-      pauses("while it was written");
+      pauses("during the initial load");
 
       begun = System.nanoTime();
       CompletableFuture<Void> taken = snapshots(first, second);
       long more = load(first.node, 1, taken::isDone);
       taken.join();
-      say("snapshots taken in %d ms, beside %d commands", millisSince(begun), more);
-      pauses("meanwhile");
+      say("snapshots taken in %d ms, with %d concurrent commands", millisSince(begun), more);
+      pauses("during the snapshots");
       assertThat(longestCaptureNanos.get()).isPositive();
 
       snapshots(first, second).join();
@@ -176,7 +176,7 @@ class LargeStateTest {
       }
       Replica restarted = MEMBERS == 1 ? start(group, last) : second;
       assertThat(restarted.digest()).isEqualTo(digest);
-      say("restarted, and has it all, in %d ms", millisSince(begun));
+      say("restarted and caught up in %d ms", millisSince(begun));
       if (MEMBERS == 1) {
         try (restarted) {
           grow(group, restarted, "127.0.0.1:" + (port + 1));
@@ -194,7 +194,10 @@ class LargeStateTest {
     }
   }
 
-  /** A group of one takes in another replica, which needs the room of two states, not of three. */
+  /**
+   * Adds a learner to a single-replica group. This needs disk space for only two copies of the
+   * state instead of three.
+   */
   private void grow(ConfigBuilder group, Replica alone, String address) {
     NodeId node = NodeId.of("n2");
     long begun = System.nanoTime();
@@ -209,9 +212,9 @@ class LargeStateTest {
     Await.until(
         Duration.ofMinutes(25),
         () -> replica.node.status().appliedSlot() >= leader.node.status().appliedSlot(),
-        () -> "the new replica is at " + replica.node.status().appliedSlot());
-    say("a new replica has it all after %d ms", millisSince(begun));
-    pauses("meanwhile");
+        () -> "the new replica has only applied slot " + replica.node.status().appliedSlot());
+    say("the new replica caught up in %d ms", millisSince(begun));
+    pauses("during the snapshot transfer");
     assertThat(replica.node.metrics().snapshotsInstalled().sum()).isEqualTo(1);
     assertThat(replica.machine.query(new byte[0])).isEqualTo(leader.machine.query(new byte[0]));
   }
@@ -229,7 +232,10 @@ class LargeStateTest {
     boolean holds();
   }
 
-  /** Submits all numbers once, or until something holds; returns how many. */
+  /**
+   * Submits commands and returns their number. Round 0 writes every key once; later rounds run
+   * until {@code done} holds.
+   */
   private static long load(QuorateNode node, long round, Condition done) {
     ArrayDeque<CompletableFuture<?>> open = new ArrayDeque<>();
     long submitted = 0;
@@ -246,7 +252,7 @@ class LargeStateTest {
 
   private void pauses(String when) {
     say(
-        "%s: the longest command %.1f ms, the longest capture %.1f ms",
+        "%s: slowest command %.1f ms, slowest capture %.1f ms",
         when, longestApplyNanos.getAndSet(0) / 1e6, longestCaptureNanos.get() / 1e6);
   }
 

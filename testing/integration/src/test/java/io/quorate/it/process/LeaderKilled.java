@@ -12,15 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** {@code kill -9} of the leader in the middle of a load. */
+/** Kills the leader with SIGKILL under load. */
 final class LeaderKilled {
   private LeaderKilled() {}
 
   /**
-   * Fails unless another replica leads, the load ends as if nothing had been, and the killed
-   * replica comes back and holds what the others hold.
+   * Asserts that another replica takes over, the load completes, and the killed replica catches up
+   * after a restart.
    *
-   * @param prefix of keys that nobody else uses
+   * @param prefix a key prefix that no other test uses
    * @return the longest time without progress
    */
   static Duration run(ReplicaGroup group, QuorateClient client, String prefix, int keys)
@@ -51,7 +51,7 @@ final class LeaderKilled {
     List<Item> expected = Contents.of(client, prefix, ReadConsistency.LINEARIZABLE);
     try (QuorateClient alone = group.connectOnly(victim)) {
       assertThat(Contents.of(alone, prefix, ReadConsistency.local(0)).equals(expected))
-          .as("what " + victim + " holds is what the group holds")
+          .as("the state of " + victim + " matches the group's state")
           .isTrue();
     }
     return gap;

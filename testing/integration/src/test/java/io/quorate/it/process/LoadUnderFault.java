@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** {@code kv load} and other clients' increments, while something is killed. */
+/** Injects a fault while {@code kv load} and concurrent increments are running. */
 final class LoadUnderFault {
   private LoadUnderFault() {}
 
   /**
-   * Brings the fault about when a third of the keys is loaded; fails unless load and increments go
-   * on, nothing is lost and nothing is applied twice.
+   * Injects the fault once a third of the keys are loaded. Asserts that all clients continue, and
+   * that no write is lost or applied twice.
    *
-   * @param prefix of keys that nobody else uses
-   * @param fault returns once the fault is there, and whatever is to mend it is under way
-   * @return the longest time without an increment from the fault on
+   * @param prefix a key prefix that no other test uses
+   * @param fault injects the fault, and starts any recovery action before it returns
+   * @return the longest time without an acknowledged increment since the fault
    */
   static Duration run(
       ReplicaGroup group, QuorateClient client, String prefix, int keys, Runnable fault) {
@@ -48,7 +48,7 @@ final class LoadUnderFault {
             "--json");
     Await.until(
         () -> Contents.has(client, Contents.key(prefix, keys / 3)) || load.isDone(),
-        () -> "the load makes no progress" + group.output());
+        () -> "the load made no progress" + group.output());
     assertThat(load).as("the load at the time of the fault").isNotDone();
 
     increments.watchGap();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One process with its log in a folder, like {@code samples/conf/s3-1.conf}. */
+/**
+ * Tests a single S3 replica whose bucket is a local directory, as in {@code
+ * samples/conf/s3-1.conf}.
+ */
 @Timeout(300)
 @Tag("full")
 class LoneReplicaOnAFolderTest {

@@ -25,13 +25,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A replica runs on machines as they are: in any language or none, without a folder for temporary
- * files, with nobody who reads its log.
+ * Runs a replica with unusual locales, without a temporary directory, and with blocked log output.
  */
 @Timeout(300)
 @Tag("full")
 class OddMachinesTest {
-  /** What a pipe of Linux holds. */
+  /** The capacity of a Linux pipe. */
   private static final int PIPE_BYTES = 64 << 10;
 
   private static final Machine WITHOUT_LANGUAGE = new Machine("C", null);
@@ -67,7 +66,7 @@ class OddMachinesTest {
     }
   }
 
-  /** A log in RocksDB, whose native code has to be unpacked somewhere. */
+  /** Uses RocksDB, because it needs a directory to extract its native library to. */
   @Test
   void otherDigitsAndNoFolderForTemporaryFiles() throws IOException {
     Path config = config(folder.resolve("data").toString(), "rocksdb.log = rocksdb");
@@ -90,7 +89,7 @@ class OddMachinesTest {
     }
   }
 
-  /** Whoever reads the log hangs, and its pipe is full. */
+  /** Simulates a hung log collector by redirecting standard error to a full pipe. */
   @Test
   @EnabledOnOs(OS.LINUX)
   void aLogThatNobodyReadsHoldsUpNothing() throws IOException, InterruptedException {
@@ -108,7 +107,10 @@ class OddMachinesTest {
     }
   }
 
-  /** Java itself cannot name such a folder there; the launcher sees to a language that can. */
+  /**
+   * The JVM cannot encode non-ASCII paths in the C locale. The launcher avoids this by selecting a
+   * UTF-8 locale.
+   */
   @Test
   void aFolderThatCannotBeNamedIsRefused() throws IOException {
     Path config = config("données", "");

@@ -12,20 +12,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes of the product as child JVMs find them: mapped instead of loaded, since dozens of
- * JVMs are started here, and each then takes half the time.
+ * Provides the class path and a class data sharing archive for child JVMs. The tests start dozens
+ * of JVMs, and the archive halves their startup time.
  */
 public final class ProductClasses {
   private static final @Nullable Path ARCHIVE = make();
 
   private ProductClasses() {}
 
-  /** What a JVM with this class path is started with. */
+  /** Returns the JVM options that enable the archive, if there is one. */
   public static List<String> options() {
     return ARCHIVE == null ? List.of() : List.of("-XX:SharedArchiveFile=" + ARCHIVE);
   }
 
-  /** That of the product, made absolute: the child has a folder of its own. */
+  /**
+   * Returns the class path without this module's classes. Paths are absolute, because the child has
+   * a different working directory.
+   */
   public static String classPath() {
     Path own = Path.of("").toAbsolutePath();
     List<String> parts = new ArrayList<>();
@@ -38,7 +41,10 @@ public final class ProductClasses {
     return String.join(File.pathSeparator, parts);
   }
 
-  /** Null where the class path holds folders, as in an IDE: only jars can be used so. */
+  /**
+   * Creates the archive. Returns null if the class path contains directories, as in an IDE, because
+   * only jars can be archived.
+   */
   private static @Nullable Path make() {
     for (String part : classPath().split(File.pathSeparator)) {
       if (Files.isDirectory(Path.of(part))) {
@@ -61,7 +67,7 @@ public final class ProductClasses {
               List.of(run.split(" ")));
       return trial.awaitExit() == 0 && Files.exists(archive) ? archive : null;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot prepare the classes of child JVMs", e);
+      throw new UncheckedIOException("cannot create the class archive for child JVMs", e);
     }
   }
 }

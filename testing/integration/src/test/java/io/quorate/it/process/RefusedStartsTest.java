@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A replica that cannot start says why in one sentence and ends with 2; its files are as they were,
- * and the group goes on without it.
+ * Tests that a replica that cannot start prints a one-line error, exits with status 2, and leaves
+ * its files and the rest of the group unaffected.
  */
 @Timeout(300)
 @Tag("full")
@@ -76,7 +76,9 @@ class RefusedStartsTest {
     victim.assertUntouched();
   }
 
-  /** What the group says counts: the file is harmless, and named in one sentence. */
+  /**
+   * The group's membership overrides the configuration file, and the replica logs the difference.
+   */
   @Test
   void otherMembersThanTheGroupHasAreNoReasonToRefuse() throws IOException {
     String text = Files.readString(Path.of(group().config()));
@@ -94,7 +96,7 @@ class RefusedStartsTest {
     victim.assertNothingLost();
   }
 
-  /** It would found a second group, or take what was acknowledged away. */
+  /** Starting an unknown member could create a second group or lose acknowledged writes. */
   @Test
   void aNewMemberThatTheOthersDoNotKnow() throws IOException {
     String text = Files.readString(Path.of(group().config()));

@@ -14,9 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The {@code quorate} command of an earlier commit: of the built checkout that {@code
- * -Dquorate.release} names, else built from the git history of this source tree, once, into {@code
- * target}.
+ * Provides the jars of an earlier release. Uses the built checkout at {@code -Dquorate.release} if
+ * that is set, and otherwise builds the release once from the git history into {@code target}.
  */
 final class ReleasedJars {
   private static final String CHECKOUT = System.getProperty("quorate.release", "");
@@ -44,7 +43,9 @@ final class ReleasedJars {
     return selected;
   }
 
-  /** Its class path; skips the test where the history does not reach back to the commit. */
+  /**
+   * Returns the class path of a release. Skips the test if the commit is not in the git history.
+   */
   static String of(String commit) throws IOException, InterruptedException {
     Path checkout = CHECKOUT.isEmpty() ? build(commit) : Path.of(CHECKOUT);
     Path jars = checkout.resolve("cli/target/quorate/lib");
@@ -62,18 +63,17 @@ final class ReleasedJars {
       String failure = run(source, clone + " && git checkout -q " + commit);
       if (!failure.isEmpty()) {
         abort(
-            "the released commit %s cannot be had from the git history of %s, run \"git fetch --unshallow\" or name a built checkout by -Dquorate.release: %s"
+            "release %s is not in the git history of %s. Run \"git fetch --unshallow\", or pass a built checkout with -Dquorate.release. Output of git: %s"
                 .formatted(commit, root, failure));
       }
       Files.move(source, checkout);
     }
-    String failure =
-        run(checkout, "./quorate --version >&2 || echo failed"); // builds what is missing
+    String failure = run(checkout, "./quorate --version >&2 || echo failed"); // builds if needed
     assertThat(failure).as("build of " + checkout).doesNotContain("failed");
     return checkout;
   }
 
-  /** Runs a line of shell; returns what it printed, if it failed or not. */
+  /** Runs a shell command. Returns its output if it fails, and an empty string otherwise. */
   private static String run(Path folder, String line) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(List.of("bash", "-c", line))

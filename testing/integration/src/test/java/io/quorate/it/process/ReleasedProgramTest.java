@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A program that was compiled with the jars of a released commit, on today's: {@code
+ * Runs programs compiled against earlier releases on the current jars. Their sources are in {@code
  * testing/integration/released/program}.
  */
 @Timeout(300)

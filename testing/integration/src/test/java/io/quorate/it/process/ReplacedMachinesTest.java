@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three machines die one after the other, and three new ones take their places while clients write:
- * in the end nobody is left of those that the configuration names.
+ * Kills and replaces each of three replicas under load, until none of the configured members
+ * remains.
  */
 @Tag("slow")
 @Timeout(600)

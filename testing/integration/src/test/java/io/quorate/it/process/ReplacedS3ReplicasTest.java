@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three machines of a group whose log is in a bucket are replaced by three new ones, by starting
- * and stopping alone. The configuration names no members.
+ * Replaces all replicas of an S3 group just by starting and stopping processes. The configuration
+ * lists no members.
  */
 @Tag("slow")
 @Timeout(300)
@@ -89,7 +89,7 @@ class ReplacedS3ReplicasTest {
       assertThat(List.of(second, third)).allMatch(line -> line.contains("leader n1,"));
       for (int gone = 1; gone <= 3; gone++) {
         String ready = start(config, gone + 3).awaitReady();
-        assertThat(ready).as("a newcomer follows").contains(": follower in");
+        assertThat(ready).as("the new replica starts as a follower").contains(": follower in");
         increments.awaitMore(50);
         processes.get(gone - 1).terminate();
         assertThat(processes.get(gone - 1).awaitExit()).isZero();

@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
- * Replicas of the key-value service, each a process of its own, with one configuration file like
- * those in {@code samples/conf} but free ports and a folder of the test.
+ * A group of key-value replicas in child processes. They share a configuration like those in {@code
+ * samples/conf}, but with free ports and a temporary directory.
  */
 final class ReplicaGroup implements AutoCloseable {
-  /** Biggest command that the group takes: small, so that a test can exceed it. */
+  /** The command size limit, which is small so that tests can exceed it. */
   static final int COMMAND_BYTES_MAX = 64 << 10;
 
   private static final ClientSettings PATIENT =
@@ -61,7 +61,7 @@ final class ReplicaGroup implements AutoCloseable {
   /**
    * Starts all replicas and waits until each is ready.
    *
-   * @param backend its lines of the configuration
+   * @param backend the backend's configuration, in HOCON
    */
   static ReplicaGroup start(Path folder, List<String> nodes, String backend) throws IOException {
     ReplicaGroup group = new ReplicaGroup(folder, nodes, backend);
@@ -74,7 +74,7 @@ final class ReplicaGroup implements AutoCloseable {
     }
   }
 
-  /** As {@link #start(Path, List, String)}, with the jars of another release. */
+  /** Starts all replicas with the jars of another release, and waits until each is ready. */
   static ReplicaGroup start(Path folder, List<String> nodes, String backend, String classPath)
       throws IOException {
     ReplicaGroup group = new ReplicaGroup(folder, nodes, backend);
@@ -112,12 +112,12 @@ final class ReplicaGroup implements AutoCloseable {
     return folder.resolve("data");
   }
 
-  /** The folder of one replica's files. */
+  /** Returns the data directory of the replica. */
   Path data(String node) {
     return data().resolve("orders").resolve(node);
   }
 
-  /** The configuration file of the group. */
+  /** Returns the path of the configuration file. */
   String config() {
     return config.toString();
   }
@@ -126,7 +126,10 @@ final class ReplicaGroup implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
-  /** Starts a replica that is to join the group; does not wait for it. Returns its address. */
+  /**
+   * Starts a replica with {@code --join} and returns its address, without waiting until it is
+   * ready.
+   */
   String startToJoin(String node) throws IOException {
     ports.put(node, FreePorts.one());
     nodes.add(node);
@@ -134,22 +137,22 @@ final class ReplicaGroup implements AutoCloseable {
     return address(node);
   }
 
-  /** The group goes on without it. */
+  /** Stops tracking a replica that was removed from the group. */
   void forget(String node) {
     nodes.remove(node);
   }
 
-  /** A configuration file that names the present members, as operators keep it. */
+  /** Writes a configuration file that lists the current members. */
   Path currentConfig() throws IOException {
     return write("current.conf", nodes);
   }
 
-  /** Where a replica listens. */
+  /** Returns the listen address of a replica. */
   String address(String node) {
     return "127.0.0.1:" + ports.get(node);
   }
 
-  /** Starts the replicas that do not run; returns when all are ready. */
+  /** Starts the replicas that are not running, and waits until they are ready. */
   void startMissing() {
     List<String> started = new ArrayList<>();
     for (String node : nodes) {
@@ -164,14 +167,14 @@ final class ReplicaGroup implements AutoCloseable {
     }
   }
 
-  /** Starts one replica; does not wait for it. */
+  /** Starts a replica without waiting until it is ready. */
   ReplicaProcess startOnly(String node) {
     ReplicaProcess process = ReplicaProcess.start(config, node);
     processes.put(node, process);
     return process;
   }
 
-  /** The same with the jars of another release. */
+  /** Starts a replica with the jars of another release, without waiting until it is ready. */
   ReplicaProcess startOnly(String node, String classPath) {
     ReplicaProcess process = ReplicaProcess.startRelease(classPath, config, node);
     processes.put(node, process);
@@ -186,25 +189,27 @@ final class ReplicaGroup implements AutoCloseable {
     return process;
   }
 
-  /** A client with much patience; the caller closes it. */
+  /** Returns a client with a long timeout. The caller must close it. */
   QuorateClient connect() {
     return QuorateClient.connect(GroupConfig.load(config, Map.of()), PATIENT);
   }
 
-  /** A client that knows one replica only, to see what that one has; the caller closes it. */
+  /**
+   * Returns a client configured with only one replica, for local reads. The caller must close it.
+   */
   QuorateClient connectOnly(String node) throws IOException {
     Path file = write("only-" + node + ".conf", List.of(node));
     return QuorateClient.connect(GroupConfig.load(file, Map.of()), PATIENT);
   }
 
-  /** What the replicas that can be reached say of themselves. */
+  /** Returns the status reports of all reachable replicas. */
   static SortedMap<String, ReplicaReport> reports(QuorateClient client) {
     SortedMap<String, ReplicaReport> reports = new TreeMap<>();
     for (NodeId node : client.members().keySet()) {
       try {
         reports.put(node.value(), client.report(node, Duration.ofSeconds(2)).join());
       } catch (CompletionException e) {
-        // It is down: whoever needs it waits until it is there.
+        // Skip unreachable replicas. Callers poll until the ones they need respond.
       }
     }
     return reports;
@@ -224,11 +229,11 @@ final class ReplicaGroup implements AutoCloseable {
           }
           return leaders.size() == 1;
         },
-        () -> "no single leader but " + leaders + output());
+        () -> "expected one leader, found " + leaders + output());
     return leaders.get(0);
   }
 
-  /** Waits until all replicas have applied the same command, the last one. */
+  /** Waits until all replicas report the same applied index and commit slot. */
   void awaitCaughtUp(QuorateClient client) {
     Await.until(
         () -> {
@@ -245,7 +250,7 @@ final class ReplicaGroup implements AutoCloseable {
         () -> "the replicas did not catch up: " + reports(client) + output());
   }
 
-  /** What all replicas have printed, for messages. */
+  /** Returns the output of all replicas, for failure messages. */
   String output() {
     StringBuilder text = new StringBuilder();
     processes.values().forEach(process -> text.append(process.output()));

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code quorate serve} in a process of its own. */
+/** Runs {@code quorate serve} in a child process. */
 final class ReplicaProcess implements AutoCloseable {
   private final String node;
   private final ChildJvm jvm;
@@ -16,7 +16,7 @@ final class ReplicaProcess implements AutoCloseable {
     this.jvm = jvm;
   }
 
-  /** Starts a replica; does not wait for it. */
+  /** Starts a replica without waiting until it is ready. */
   static ReplicaProcess start(Path config, String node, String... more) {
     List<String> arguments = new ArrayList<>();
     arguments.addAll(List.of("serve", "--config", config.toString(), "--node", node));
@@ -25,7 +25,7 @@ final class ReplicaProcess implements AutoCloseable {
     return new ReplicaProcess(node, ChildJvm.start(node, folder, arguments));
   }
 
-  /** Starts a replica on another machine; does not wait for it. */
+  /** Starts a replica in a custom environment, without waiting until it is ready. */
   static ReplicaProcess startOn(
       ChildJvm.Machine machine, Path config, String node, String... options) {
     return new ReplicaProcess(
@@ -38,7 +38,7 @@ final class ReplicaProcess implements AutoCloseable {
             List.of("serve", "--config", config.toString(), "--node", node)));
   }
 
-  /** Starts a replica of another release; does not wait for it. */
+  /** Starts a replica with the jars of another release, without waiting until it is ready. */
   static ReplicaProcess startRelease(String classPath, Path config, String node) {
     return new ReplicaProcess(
         node,
@@ -50,17 +50,17 @@ final class ReplicaProcess implements AutoCloseable {
             List.of("serve", "--config", config.toString(), "--node", node)));
   }
 
-  /** Waits for the line that says that it is ready, and returns it. */
+  /** Waits until the replica prints its ready line, and returns that line. */
   String awaitReady() {
     return jvm.awaitLine(line -> line.startsWith(node + " is ready: "));
   }
 
-  /** {@code kill -9}; does not wait for the end. */
+  /** Sends SIGKILL without waiting for the process to exit. */
   void kill() {
     jvm.kill();
   }
 
-  /** {@code kill}: lets it hand over and drain; does not wait for the end. */
+  /** Sends SIGTERM for a graceful shutdown, without waiting for the process to exit. */
   void terminate() {
     jvm.terminate();
   }
@@ -69,7 +69,7 @@ final class ReplicaProcess implements AutoCloseable {
     return jvm.isAlive();
   }
 
-  /** Waits for the end; returns the exit code. */
+  /** Waits for the process to exit, and returns its exit status. */
   int awaitExit() {
     return jvm.awaitExit();
   }

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three processes of a released commit become processes of this one, one after the other, and go
- * back, while clients write: what {@code docs/operating.md} promises of an upgrade.
+ * Tests a rolling upgrade from each release to the current code, and a rollback, while clients
+ * write.
  */
 @Tag("slow")
 @Timeout(1200)
@@ -63,8 +63,8 @@ class RollingUpgradeTest {
   }
 
   /**
-   * Snapshots are due all the time, so that they cross between the releases, too. Elections are
-   * slow, so that a busy machine has none that nobody asked for.
+   * Frequent snapshots ensure that each release reads those of the other. Long election timeouts
+   * prevent spurious elections on a busy machine.
    */
   @ParameterizedTest
   @MethodSource("allBackends")
@@ -120,7 +120,8 @@ class RollingUpgradeTest {
               Command early =
                   Command.run(
                       "admin", "remove", "n1", "--config", group.config(), "--timeout", "20s");
-              assertThat(early.err()).contains("n3 ", " release"); // says it itself if it leads
+              assertThat(early.err())
+                  .contains("n3 ", " release"); // the text depends on who is leader
             }
             replace(group, client, "n3", ProductClasses.classPath());
             ReplacedMachinesTest.replaceDead(group, "n1", "n4");
@@ -157,7 +158,7 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Stops a replica as operators do, and starts the other release in its place. */
+  /** Stops a replica gracefully and restarts it with another release. */
   private static void replace(
       ReplicaGroup group, QuorateClient client, String node, String classPath) {
     group.process(node).terminate();
@@ -169,10 +170,10 @@ class RollingUpgradeTest {
           ReplicaReport report = ReplicaGroup.reports(client).get(node);
           return report != null && report.appliedIndex() >= wanted;
         },
-        () -> ready + " does not catch up with the others" + group.output());
+        () -> ready + " did not catch up" + group.output());
   }
 
-  /** The last command that one of the replicas has applied. */
+  /** Returns the highest applied index of any replica. */
   private static long applied(ReplicaGroup group, QuorateClient client) {
     AtomicLong applied = new AtomicLong();
     Await.until(
@@ -182,7 +183,7 @@ class RollingUpgradeTest {
               .forEach(report -> applied.accumulateAndGet(report.appliedIndex(), Math::max));
           return applied.get() > 0;
         },
-        () -> "no replica answers" + group.output());
+        () -> "no replica responded" + group.output());
     return applied.get();
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store that takes connections and never answers. */
+/** Tests shutdown while the object store accepts connections but never responds. */
 @Timeout(120)
 @Tag("full")
 class SilentStoreTest {

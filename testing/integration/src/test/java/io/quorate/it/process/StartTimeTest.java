@@ -27,9 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How long a replica takes to come back with a log of 1 GiB behind its last snapshot, four times
- * what {@code snapshot.every-log-bytes} lets gather: every entry is read, its checksums and its
- * hashes are verified, and then it is applied again.
+ * Measures the restart time with 1 GiB of log since the last snapshot, four times the default of
+ * {@code snapshot.every-log-bytes}. Every entry is read, verified and replayed.
  */
 @Tag("slow")
 class StartTimeTest {
@@ -63,13 +62,13 @@ class StartTimeTest {
     long began = System.nanoTime();
     try (QuorateNode node = QuorateNode.start(config, new Counter())) {
       final Duration started = Duration.ofNanos(System.nanoTime() - began);
-      Await.until(() -> node.status().protocol().leader() != null, () -> "nobody leads");
+      Await.until(() -> node.status().protocol().leader() != null, () -> "no leader was elected");
       final Duration led = Duration.ofNanos(System.nanoTime() - began);
       byte[] count = node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join();
       final Duration served = Duration.ofNanos(System.nanoTime() - began);
       System.out.printf(
-          "start with %d MiB of log: takes part after %d ms, leads after %d ms,"
-              + " has applied %d commands after %d ms%n",
+          "restart with %d MiB of log: started after %d ms, leader after %d ms, applied %d commands"
+              + " after %d ms%n",
           node.status().logBytes() >> 20,
           started.toMillis(),
           led.toMillis(),
@@ -82,7 +81,7 @@ class StartTimeTest {
 
   private static void fill(QuorateNode node, long commands) {
     byte[] command = new byte[COMMAND_BYTES];
-    new Random(1).nextBytes(command); // so that nothing on the way can compress it
+    new Random(1).nextBytes(command); // random data is incompressible
     var unordered = new SessionOptions(SessionOptions.Order.NONE, SessionOptions.GROUP_EXPIRY);
     Session session = node.log().openSession(unordered).join();
     ArrayDeque<CompletableFuture<Receipt>> open = new ArrayDeque<>();

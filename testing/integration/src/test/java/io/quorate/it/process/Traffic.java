@@ -14,13 +14,12 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Commands without a pause: several sessions, each with a few commands under way, until it is told
- * to stop. Notes what was acknowledged and the longest time without an acknowledgement.
+ * Sends commands continuously from several sessions until it is stopped. Counts acknowledgements
+ * and records the longest gap between them.
  */
 final class Traffic {
-  /** Sends one command. */
   interface Sender {
-    /** {@code number} counts the commands of all sessions, from 1. */
+    /** Sends one command. Commands are numbered from 1 across all sessions. */
     CompletableFuture<?> send(KvClient store, long number);
   }
 
@@ -79,23 +78,24 @@ final class Traffic {
     acknowledged.incrementAndGet();
   }
 
-  /** From now on the gap counts anew. */
   void watchGap() {
     gapNanos.set(0);
   }
 
-  /** Waits until so many more commands are acknowledged than now. */
+  /** Waits until {@code count} more commands have been acknowledged. */
   void awaitMore(long count) {
     long wanted = acknowledged.get() + count;
     Await.until(
         () -> acknowledged.get() >= wanted || !failures.isEmpty(),
-        () -> "only " + acknowledged + " commands were acknowledged, not " + wanted);
+        () -> "only " + acknowledged + " commands were acknowledged, expected " + wanted);
     if (!failures.isEmpty()) {
       throw new AssertionError("a command failed", failures.peek());
     }
   }
 
-  /** Sends nothing more, waits for all answers, closes the sessions; fails if a command did. */
+  /**
+   * Stops sending, waits for all responses and closes the sessions. Fails if any command failed.
+   */
   void stop() {
     stopping = true;
     underWay.arriveAndAwaitAdvance();
@@ -109,7 +109,7 @@ final class Traffic {
     return acknowledged.get();
   }
 
-  /** Longest time between two acknowledgements. */
+  /** Returns the longest time between two acknowledgements. */
   Duration longestGap() {
     return Duration.ofNanos(gapNanos.get());
   }

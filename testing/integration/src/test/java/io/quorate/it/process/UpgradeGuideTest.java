@@ -204,7 +204,7 @@ class UpgradeGuideTest {
     return folder.resolve("quorate.conf");
   }
 
-  /** Elections are slow, so that a busy machine does not move the leadership. */
+  /** Uses long election timeouts to prevent spurious elections on a busy machine. */
   private Path writeConfig(String name, List<String> nodes) throws IOException {
     List<String> members =
         nodes.stream().map(node -> node + " = \"127.0.0.1:" + ports.get(node) + "\"").toList();

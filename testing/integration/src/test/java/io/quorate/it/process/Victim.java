@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One replica of a group of three processes that does not run, and its files: they can be spoiled
- * and put back as often as a test likes, while the group goes on without it.
+ * A stopped replica of a running three-process group. Tests can repeatedly corrupt and restore its
+ * files.
  */
 final class Victim implements AutoCloseable {
   static final String NODE = "n3";
@@ -36,9 +36,9 @@ final class Victim implements AutoCloseable {
   }
 
   /**
-   * Starts a group, has it write something, and kills the replica.
+   * Starts a group, writes some keys, and kills one replica.
    *
-   * @param backend lines of the configuration
+   * @param backend the backend's configuration, in HOCON
    */
   static Victim of(Path folder, String backend) throws IOException {
     ReplicaGroup group = ReplicaGroup.start(folder, List.of("n1", "n2", NODE), backend);
@@ -60,24 +60,24 @@ final class Victim implements AutoCloseable {
     return group;
   }
 
-  /** The folder of its files. */
+  /** Returns the data directory of the replica. */
   Path files() {
     return group.data(NODE);
   }
 
-  /** Its files as they were. */
+  /** Returns the directory with an intact copy of the replica's files. */
   Path backup() {
     return folder.resolve("backup");
   }
 
-  /** The replica does not run, and its files are as it left them. */
+  /** Kills the replica if it is running, and restores its files from the intact copy. */
   void restore() throws IOException {
     group.process(NODE).close();
     delete(files());
     copy(backup(), files());
   }
 
-  /** Starts it, waits until it has everything, and kills it. */
+  /** Starts the replica, waits until it has caught up, and kills it. */
   void restart() {
     group.startMissing();
     group.awaitCaughtUp(client);
@@ -89,12 +89,12 @@ final class Victim implements AutoCloseable {
     int unused = group.process(NODE).awaitExit();
   }
 
-  /** What {@code quorate serve} says when it does not start. */
+  /** Runs {@code quorate serve} in this process. The start is expected to fail. */
   static Command serve(Path config, String node) {
     return Command.run("serve", "--config", config.toString(), "--node", node);
   }
 
-  /** Exit code 2 and one line, which names what is wrong. */
+  /** Asserts exit status 2 and a one-line error that contains the given texts. */
   static void assertRefused(Command command, String... words) {
     assertThat(command.code()).as("%s", command).isEqualTo(2);
     assertThat(command.out()).isEmpty();
@@ -104,18 +104,21 @@ final class Victim implements AutoCloseable {
     assertThat(command.err()).doesNotContain("\tat ").doesNotContain("Exception");
   }
 
-  /** The files are those that the replica left: the log is sound and ends where it ended. */
+  /** Asserts that the replica's log is intact and unchanged. */
   void assertUntouched() {
     assertThat(DamagedFiles.inspected(files())).startsWith("sound");
     assertThat(DamagedFiles.told(files())).isEqualTo(DamagedFiles.told(backup()));
   }
 
-  /** The others have what was written. */
+  /** Asserts that the group still has all written keys. */
   void assertNothingLost() {
     assertThat(Contents.of(client, "", ReadConsistency.LINEARIZABLE)).isEqualTo(written);
   }
 
-  /** The replica starts again and has everything; then it is stopped again, with its new files. */
+  /**
+   * Asserts that the replica restarts with all data. Then kills it and saves a new copy of its
+   * files.
+   */
   void assertComesBack() throws IOException {
     group.startMissing();
     group.awaitCaughtUp(client);

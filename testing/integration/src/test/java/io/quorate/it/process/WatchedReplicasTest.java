@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Each replica is killed in turn under one who watches. Snapshots are due all the time, so that
- * replicas come back without the events that they had.
+ * Kills each replica in turn while a client watches events. Snapshots are frequent, so restarted
+ * replicas no longer have the earlier events.
  */
 @Timeout(300)
 @Tag("full")
@@ -62,7 +62,7 @@ class WatchedReplicasTest {
         KvClient store = KvClient.open(client.log()).join();
         Watch watch = client.log().watch(1)) {
       for (String victim : nodes) {
-        assertThat(watch.next(Duration.ZERO)).as("it waits at a replica").isNull();
+        assertThat(watch.next(Duration.ZERO)).as("no event is pending before the crash").isNull();
         group.process(victim).kill();
         write(store);
         take(watch);

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Replicas as processes, killed with SIGKILL and started again, as their users see them: by the
- * commands, their exit codes and what they print.
+ * Tests that run, kill and restart replica processes, and check the exit status and output of
+ * commands.
  *
  * <p>Starting point: {@link io.quorate.it.process.ReplicaGroup}.
  */

@@ -39,7 +39,7 @@ public final class Released {
     try (Stream<Path> files = Files.walk(ROOT)) {
       List<Path> found = files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
       if (found.isEmpty()) {
-        throw new IllegalStateException("nothing ends with " + ending + " in " + ROOT);
+        throw new IllegalStateException("no file name ends with " + ending + " in " + ROOT);
       }
       return found;
     }

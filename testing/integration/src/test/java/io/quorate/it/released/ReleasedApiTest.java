@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that programs written for a release still compile and link with today's classes. */
+/** Checks that programs written for a release still compile and link with the current classes. */
 class ReleasedApiTest {
   /**
    * The one accepted change, which the changelog lists. As a {@code PrivateModule}, {@code
@@ -43,7 +43,7 @@ class ReleasedApiTest {
         Signatures.breakingChanges(recorded, Signatures.load(name))
             .forEach(change -> broken.add(name + " " + change));
       } catch (ClassNotFoundException e) {
-        broken.add(name + " is gone");
+        broken.add(name + " was removed");
       }
     });
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Files and command lines that were written for released commits. */
+/** Checks that files and command lines written for earlier releases still work. */
 @Timeout(180)
 class ReleasedFilesTest {
   private static final NodeId N1 = NodeId.of("n1");
@@ -57,7 +57,10 @@ class ReleasedFilesTest {
     return Released.files("results.json");
   }
 
-  /** And mean the same: otherwise old and new replicas would refuse each other. */
+  /**
+   * The settings that replicas compare must be unchanged, or old and new replicas would reject each
+   * other.
+   */
   @ParameterizedTest
   @MethodSource("agreements")
   void configurationsAreRead(Path agreements) throws IOException {
@@ -67,7 +70,7 @@ class ReleasedFilesTest {
       assertThat(config.agreement()).as(line).isEqualTo(parts[1]);
       QuorateConfig whole =
           QuorateConfig.load(agreements.resolveSibling("printed-" + parts[0]), N1);
-      assertThat(whole.agreement()).as("with every key, " + line).isEqualTo(parts[1]);
+      assertThat(whole.agreement()).as("fully expanded configuration: " + line).isEqualTo(parts[1]);
     }
   }
 
@@ -94,11 +97,14 @@ class ReleasedFilesTest {
 
     int code = run(out, arguments.toArray(String[]::new));
 
-    assertThat(code).as(out.toString()).isIn(0, 1); // 1: something got worse
+    assertThat(code).as(out.toString()).isIn(0, 1); // status 1 reports a performance regression
     assertThat(folder.resolve("report.html")).content().contains("id=\"against\"");
   }
 
-  /** Every command, option and parameter is there, and takes as much; nothing new is demanded. */
+  /**
+   * Every released command, option and parameter must exist with the same arity, and no new one may
+   * be required.
+   */
   @ParameterizedTest
   @MethodSource("commands")
   void commandLinesAreUnderstood(Path commands) throws IOException {

@@ -31,7 +31,7 @@ final class ScenarioApiTest {
     Pending small = scenario.client(1).put(1, 10);
     scenario.await(small);
     Pending large = scenario.client(1).putLarge(1, 11, RuntimeLimits.DEFAULT.commandBytesMax());
-    scenario.until(large::isDone, Duration.ofSeconds(5), "the client gets an answer");
+    scenario.until(large::isDone, Duration.ofSeconds(5), "the client receives a response");
 
     assertThat(small.isRefused()).isFalse();
     assertThat(large.isRefused()).isTrue();

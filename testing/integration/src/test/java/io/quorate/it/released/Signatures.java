@@ -50,8 +50,8 @@ final class Signatures {
       Set.of("boolean equals(Object)", "int hashCode()", "String toString()");
 
   /**
-   * Selects, by a prefix of their names, the types that the pages and samples tell users to use.
-   * They are recorded with every type they reach.
+   * Matches the name prefixes of the types that the documentation and samples use. They are
+   * recorded with every type that their signatures reach.
    */
   private static final Pattern PUBLIC_API =
       Pattern.compile(
@@ -217,7 +217,7 @@ final class Signatures {
     supertypes(type).forEach(supertype -> lines.add("is a subtype of " + name(supertype)));
     for (Member member : members(type)) {
       int modifiers = member.getModifiers();
-      // An abstract method binds implementations wherever it is declared.
+      // Subtypes must implement abstract methods, even those inherited from the JDK.
       boolean own = isQuorate(member.getDeclaringClass()) && !member.isSynthetic();
       if (own || withJdkMembers || Modifier.isAbstract(modifiers)) {
         String signature = signature(member);

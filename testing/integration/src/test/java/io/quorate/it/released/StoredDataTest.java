@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Today's replicas on what those of released commits left when they were killed. */
+/** Starts the current code on data directories left by crashed replicas of earlier releases. */
 @Timeout(180)
 class StoredDataTest {
   private final List<QuorateNode> nodes = new ArrayList<>();
@@ -67,7 +67,9 @@ class StoredDataTest {
     assertEachHas(expected);
     try (KvClient store = KvClient.open(log()).join()) {
       assertThat(store.increment("counter", 1).join()).isEqualTo(4);
-      assertThat(store.delete("schlüssel-07").join().existed()).as("was deleted").isFalse();
+      assertThat(store.delete("schlüssel-07").join().existed())
+          .as("the deleted key exists")
+          .isFalse();
       long revision = store.put("schlüssel-07", "again").join().revision();
       expected.add(7, new Item("schlüssel-07", "again", revision));
     }
@@ -107,7 +109,10 @@ class StoredDataTest {
     return expected;
   }
 
-  /** Nothing about the kind of log: a release must see for itself what it is given. */
+  /**
+   * Returns a configuration that omits the log store type, which the replica must detect from its
+   * files.
+   */
   private String config(String backend) throws IOException {
     List<Integer> ports = FreePorts.some(3);
     return """
@@ -152,13 +157,13 @@ class StoredDataTest {
     return nodes.get(0).log();
   }
 
-  /** What the group answers, and then what each replica has of its own. */
+  /** Checks the data with a linearizable read, and then with a local read on each replica. */
   private void assertEachHas(List<Item> expected) {
     assertThat(scan(log(), ReadConsistency.LINEARIZABLE)).isEqualTo(expected);
     for (QuorateNode node : nodes) {
       Await.until(
           () -> scan(node.log(), ReadConsistency.local(0)).equals(expected),
-          () -> node.config().node() + " has something else: " + node.status());
+          () -> node.config().node() + " has different data: " + node.status());
     }
   }
 
@@ -166,7 +171,7 @@ class StoredDataTest {
     return KvClient.reading(log).scan("", "", 1000, consistency).join().items();
   }
 
-  /** As a crash would. */
+  /** Stops all nodes without a graceful shutdown. */
   @AfterEach
   void stop() {
     nodes.forEach(QuorateNode::abort);

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** What released commits wrote, and what was written for them, used with today's classes. */
+/** Tests compatibility with the data, configuration and API of earlier releases. */
 @NullMarked
 package io.quorate.it.released;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What each {@code run.sh} starts ends with 0, and leaves nothing behind. */
+/** Checks that each sample exits with status 0 and leaves no temporary files. */
 @Timeout(600)
 @Tag("full")
 class SampleRunsTest {
@@ -29,7 +29,7 @@ class SampleRunsTest {
 
   @TempDir private Path folder;
 
-  /** Each sample, and each backend; the slow runs have all pairs. */
+  /** Runs each sample on one backend. The slow tests cover more combinations. */
   @ParameterizedTest
   @CsvSource({"order-desk, raft", "queue, vsr", "locks, s3", "config-service, raft"})
   void aQuietRunEndsWell(String sample, String backend) throws Exception {
@@ -79,7 +79,7 @@ class SampleRunsTest {
     try {
       assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
-      process.destroy(); // its hook ends what it started
+      process.destroy(); // its shutdown hook stops its child processes
     }
     assertThat(process.exitValue()).as(Files.readString(output)).isZero();
     assertThat(output).content().endsWith("all checks passed\n");

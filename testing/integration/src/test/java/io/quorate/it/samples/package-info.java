@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** The samples, run as their users run them. */
+/** End-to-end tests of the sample applications. */
 @NullMarked
 package io.quorate.it.samples;
 

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Ceph of this machine with its RADOS gateway, run by {@code testing/integration/ceph/ceph.sh}.
+ * A local Ceph cluster with a RADOS gateway, managed by {@code testing/integration/ceph/ceph.sh}.
  */
 public final class CephGateway implements AutoCloseable {
-  /** The bucket that is there. */
+  /** The name of the bucket that the script creates. */
   public static final String BUCKET = "quorate";
 
   private static final int MINUTES_MAX = 5;
@@ -34,9 +34,9 @@ public final class CephGateway implements AutoCloseable {
   }
 
   /**
-   * Makes a cluster and starts it; it answers on return.
+   * Creates and starts a cluster, and waits until it is ready.
    *
-   * @throws IOException with what the script said if it cannot be had
+   * @throws IOException if the script fails; the message contains its output
    */
   public static CephGateway start(Path folder) throws IOException {
     CephGateway gateway = new CephGateway(folder, FreePorts.one(), FreePorts.one());
@@ -49,18 +49,18 @@ public final class CephGateway implements AutoCloseable {
     return gateway;
   }
 
-  /** Where it listens. */
+  /** Returns the URL of the gateway. */
   public String url() {
     return "http://127.0.0.1:" + port;
   }
 
-  /** Its bucket. */
+  /** Returns the address and credentials of the bucket. */
   public BucketAccess bucket() {
     return BucketAccess.at(URI.create(url()), BUCKET)
         .withKeys(new BucketAccess.Keys("probe", "probesecret"));
   }
 
-  /** Ends all daemons as a power failure would, and starts them again. */
+  /** Kills all daemons with SIGKILL and restarts them. */
   public void crash() throws IOException {
     run("kill", folder.toString());
     run("resume", folder.toString());
@@ -75,7 +75,7 @@ public final class CephGateway implements AutoCloseable {
     Path log = Files.createTempFile("ceph", ".log");
     try {
       ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-      // To a file: the daemons inherit it, and a pipe would never end.
+      // Use a file, because the daemons would inherit a pipe and keep it open.
       builder.redirectOutput(log.toFile());
       builder
           .environment()
@@ -85,7 +85,7 @@ public final class CephGateway implements AutoCloseable {
       if (!ended || process.exitValue() != 0) {
         process.destroyForcibly();
         throw new IOException(
-            "Ceph cannot be run here, %s said: %s"
+            "cannot run Ceph; %s failed with: %s"
                 .formatted(String.join(" ", command), Files.readString(log).strip()));
       }
     } catch (InterruptedException e) {

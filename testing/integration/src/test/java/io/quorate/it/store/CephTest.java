@@ -32,10 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The RADOS gateway of Ceph, an S3 server that is not ours and keeps its promises: run by {@code
- * external.sh ceph}.
- */
+/** Runs the object store contract on Ceph's RADOS gateway. Run it with {@code external.sh ceph}. */
 @Tag("external")
 @Timeout(600)
 final class CephTest extends ObjectStoreContract {
@@ -86,7 +83,7 @@ final class CephTest extends ObjectStoreContract {
     }
   }
 
-  /** What it acknowledged is there after all of its daemons were killed under load. */
+  /** Kills all Ceph daemons under load, and then reads every acknowledged object. */
   @Test
   void whatWasAcknowledgedSurvivesACrash() throws Exception {
     Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
@@ -123,7 +120,7 @@ final class CephTest extends ObjectStoreContract {
       if (call(store, new ObjectRequest.Create(key, bytes)) instanceof ObjectResult.Stored) {
         acknowledged.add(key);
       } else {
-        // While nobody is there, requests fail at once.
+        // Back off, because requests fail immediately while Ceph is down.
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }

@@ -28,24 +28,31 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server in front of our own that behaves as the documentation of other stores and gateways says.
+ * A proxy for the embedded S3 server that emulates the documented behavior of other stores and
+ * gateways.
  */
 final class DocumentedStore implements AutoCloseable {
-  /** In what it differs. */
+  /** The store or gateway to emulate. */
   enum Manner {
-    /** Cloudflare R2: one write a second of a key, else 429; ETags in conditions have quotes. */
+    /**
+     * Cloudflare R2, which returns 429 above one write per second per key, and requires quoted
+     * ETags.
+     */
     R2,
-    /** Ceph's gateway up to Quincy: an ETag in quotes equals none. */
+    /** Ceph's gateway up to Quincy, where a quoted ETag never matches. */
     CEPH,
-    /** An ingress or load balancer that answers by itself while the store behind it restarts. */
+    /** An ingress or load balancer that returns its own error pages while the store restarts. */
     GATEWAY,
-    /** A store far away or busy: what is read often takes longest. */
+    /** A distant or overloaded store, with high latency for the frequently read root object. */
     SLOW,
-    /** S3 Express One Zone: ETags are no MD5; lists are in no order, of prefixes with a slash. */
+    /**
+     * S3 Express One Zone, where ETags are not MD5 hashes, listings are unordered, and list
+     * prefixes must end with a slash.
+     */
     DIRECTORY_BUCKET,
-    /** Google's: conditions are for reads, and a write passes over them. */
+    /** Google Cloud Storage, which ignores conditional headers on writes. */
     GOOGLE,
-    /** Backblaze B2: a condition is a header that is not implemented. */
+    /** Backblaze B2, which rejects conditional writes as not implemented. */
     BACKBLAZE
   }
 
@@ -53,7 +60,7 @@ final class DocumentedStore implements AutoCloseable {
   private static final long SLOW_MILLIS = 700;
   private static final Pattern LISTED = Pattern.compile("<Contents>.*?</Contents>", Pattern.DOTALL);
 
-  /** What the HTTP client writes by itself. */
+  /** Headers that the HTTP client sets itself. */
   private static final Set<String> OWN_HEADERS =
       Set.of("host", "connection", "content-length", "expect", "transfer-encoding", "upgrade");
 
@@ -80,7 +87,7 @@ final class DocumentedStore implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  /** From now on the store behind the gateway is away, or back. */
+  /** Sets whether the store behind the gateway is unavailable. */
   void setRestarting(boolean now) {
     restarting = now;
   }
@@ -89,7 +96,7 @@ final class DocumentedStore implements AutoCloseable {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
       if (exchange.getRequestHeaders().containsKey("Expect")) {
-        return; // Many servers never say "100 Continue": who waits for it hangs.
+        return; // Many servers never send "100 Continue", so clients must not rely on it.
       }
       if (restarting) {
         page(exchange);
@@ -107,7 +114,10 @@ final class DocumentedStore implements AutoCloseable {
     }
   }
 
-  /** Kubernetes' ingress has such pages: 404 without a backend, 502 and 503 for one that starts. */
+  /**
+   * Sends an error page like a Kubernetes ingress: 404 without a backend, and 502 or 503 while it
+   * starts.
+   */
   private void page(HttpExchange exchange) throws IOException {
     int status = List.of(404, 502, 503).get(pages.getAndIncrement() % 3);
     exchange.getResponseHeaders().set("Content-Type", "text/html");
@@ -115,7 +125,9 @@ final class DocumentedStore implements AutoCloseable {
     answer(exchange, status, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** What this store does not take, as status and code; null: it takes the request. */
+  /**
+   * Returns the HTTP status and error code if the emulated store rejects the request, or else null.
+   */
   private @Nullable String refusal(HttpExchange exchange) throws InterruptedException {
     String path = exchange.getRequestURI().getPath();
     boolean writes = exchange.getRequestMethod().equals("PUT");
@@ -189,7 +201,7 @@ final class DocumentedStore implements AutoCloseable {
     answer(exchange, response.statusCode(), lists ? reordered(response.body()) : response.body());
   }
 
-  /** The ETag that this store has for one of ours, and back. */
+  /** Converts between real and emulated ETags. The conversion is its own inverse. */
   private String etag(String etag) {
     if (manner != Manner.DIRECTORY_BUCKET || etag.equals("*")) {
       return etag;

@@ -31,13 +31,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Groups on stores that behave as their documentation says; docs/object-stores.md names them. */
+/** Runs groups on emulations of the stores listed in {@code docs/object-stores.md}. */
 @Timeout(300)
 @Tag("full")
 final class DocumentedStoresTest {
   private static final int KEYS = 2_000;
 
-  /** A dead leader is missed sooner than by default; nothing else depends on it here. */
+  /** Short failure detection timeouts, which only serve to speed up the tests. */
   private static final String SOON =
       "heartbeat-interval = 100 ms, failure-timeout = 1 s, rank-stagger = 300 ms, tail-quiet = 1 s";
 
@@ -63,7 +63,7 @@ final class DocumentedStoresTest {
     loadAndRestart(manner, SOON);
   }
 
-  /** With default settings, since the store sets the pace. */
+  /** Uses the default timeouts, because these stores are slow. */
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"R2, quoted-etags = true", "SLOW, quoted-etags = false"})
@@ -94,19 +94,22 @@ final class DocumentedStoresTest {
     }
   }
 
-  /** As when the store behind an ingress is updated under a running group. */
+  /** Simulates a restart of the store behind an ingress while the group is running. */
   @Test
   void aRunningGroupOutlivesTheAnswersOfAGateway() throws IOException {
     try (DocumentedStore store = new DocumentedStore(Manner.GATEWAY)) {
       Path config = config(store, SOON + ", probe = false, step-down-after = 2 s");
       List<QuorateNode> nodes = start(config);
       try {
-        Await.until(() -> leaders(nodes) == 1, () -> "nobody leads");
+        Await.until(() -> leaders(nodes) == 1, () -> "no leader was elected");
         store.setRestarting(true);
-        Await.until(() -> leaders(nodes) == 0, () -> "one leads without a store");
+        Await.until(
+            () -> leaders(nodes) == 0,
+            () -> "the leader did not step down during the store outage");
         store.setRestarting(false);
         Await.until(
-            () -> leaders(nodes) == 1, () -> "nobody leads again: " + nodes.get(0).status());
+            () -> leaders(nodes) == 1,
+            () -> "no leader was elected after the store outage: " + nodes.get(0).status());
       } finally {
         nodes.forEach(QuorateNode::abort);
       }

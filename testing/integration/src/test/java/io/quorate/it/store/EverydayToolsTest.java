@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * People's everyday commands on the embedded S3 server: run by {@code external.sh tools}, which
- * installs the tools.
+ * Runs common S3 clients against the embedded S3 server. Run it with {@code external.sh tools},
+ * which installs them.
  */
 @Tag("external")
 @Timeout(600)
 final class EverydayToolsTest {
-  /** More than one part for each tool. */
+  /** Large enough that every tool uses a multipart upload. */
   private static final int LARGE_BYTES = 40_000_000;
 
   @TempDir Path temporary;
@@ -49,7 +49,7 @@ final class EverydayToolsTest {
     endpoint.close();
   }
 
-  /** Runs a script in the folder that has the tree; it ends at the first command that fails. */
+  /** Runs a script in the temporary directory and returns its output. Fails on the first error. */
   private String run(String script) throws IOException, InterruptedException {
     Path out = temporary.resolve("out");
     ProcessBuilder builder =

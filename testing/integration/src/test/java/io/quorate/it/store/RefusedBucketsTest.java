@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node whose bucket takes none of its requests says what would be right. */
+/** Tests that a node reports the cause and the fix when its bucket rejects all requests. */
 @Timeout(300)
 final class RefusedBucketsTest {
   @TempDir private Path folder;
@@ -72,7 +72,7 @@ final class RefusedBucketsTest {
     }
   }
 
-  /** As after an outage of everything: whoever is there first waits for the others. */
+  /** After a full outage, a node may start before its object store does. */
   @Test
   @Tag("full")
   void aNodeWaitsForAStoreThatStartsLater() throws IOException {
@@ -80,12 +80,12 @@ final class RefusedBucketsTest {
     try (QuorateNode node = QuorateNode.start(config(port, true), new KvStateMachine())) {
       Await.until(
           () -> protocol(node).roleReason().contains("Connection refused"),
-          () -> "it does not say why: " + protocol(node));
+          () -> "the status does not report the cause: " + protocol(node));
       assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
       try (S3Endpoint late = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
         Await.until(
             () -> protocol(node).role() == Role.LEADER,
-            () -> "it does not lead: " + protocol(node));
+            () -> "the node did not become leader: " + protocol(node));
         assertThat(late.objectsNow()).isNotEmpty();
       }
     }
@@ -98,7 +98,7 @@ final class RefusedBucketsTest {
         .hasMessageContaining(sentence);
   }
 
-  /** As when permissions change, or the clock of a machine drifts, long after the start. */
+  /** Covers errors that appear after startup, such as revoked permissions or clock skew. */
   @Tag("slow")
   @ParameterizedTest
   @CsvSource(
@@ -115,7 +115,8 @@ final class RefusedBucketsTest {
         S3Endpoint mended = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
       assertThat(mended.port()).isEqualTo(port);
       Await.until(
-          () -> protocol(node).role() == Role.LEADER, () -> "it does not lead: " + protocol(node));
+          () -> protocol(node).role() == Role.LEADER,
+          () -> "the node did not become leader: " + protocol(node));
       assertThat(protocol(node).roleReason()).doesNotContain(sentence);
     }
   }
@@ -128,7 +129,7 @@ final class RefusedBucketsTest {
       node = QuorateNode.start(config(port, false), new KvStateMachine());
       Await.until(
           () -> protocol(node).roleReason().contains(sentence),
-          () -> "it does not say why: " + protocol(node));
+          () -> "the status does not report the cause: " + protocol(node));
       assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
     }
     return node;

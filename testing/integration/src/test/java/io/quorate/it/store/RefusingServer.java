@@ -9,15 +9,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** Answers every request with the same error, in the words of S3. */
+/** An HTTP server that responds to every request with the same S3 error. */
 final class RefusingServer implements AutoCloseable {
   private final HttpServer server;
 
-  /** Starts it on the loopback interface. */
+  /** Starts the server on the loopback interface. */
   RefusingServer(int port, int status, String code) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port), 16);
     byte[] body =
-        "<Error><Code>%s</Code><Message>%s, said the server</Message></Error>"
+        "<Error><Code>%s</Code><Message>injected %s</Message></Error>"
             .formatted(code, code)
             .getBytes(StandardCharsets.UTF_8);
     server.createContext(

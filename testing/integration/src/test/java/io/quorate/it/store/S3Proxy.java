@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** S3Proxy in a JVM of its own, from the jars that {@code external.sh} fetches. */
+/** Runs S3Proxy in a child JVM, using the jars that {@code external.sh} downloads. */
 final class S3Proxy implements AutoCloseable {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -30,7 +30,7 @@ final class S3Proxy implements AutoCloseable {
   /**
    * Starts a server with one bucket.
    *
-   * @param provider where it keeps objects: {@code transient} or {@code filesystem}
+   * @param provider the storage provider: {@code transient} or {@code filesystem}
    */
   static S3Proxy start(String provider, Path folder) throws IOException {
     Path jars =
@@ -41,7 +41,7 @@ final class S3Proxy implements AutoCloseable {
             "stock",
             "s3proxy");
     if (!Files.isDirectory(jars)) {
-      throw new IOException("S3Proxy is not there: run external.sh s3proxy, which fetches it");
+      throw new IOException("S3Proxy is not installed; run external.sh s3proxy to download it");
     }
     Path quiet =
         Files.writeString(
@@ -100,7 +100,7 @@ final class S3Proxy implements AutoCloseable {
         throw new IOException(e);
       }
     }
-    throw new IOException("S3Proxy did not come up: " + Files.readString(log));
+    throw new IOException("S3Proxy did not start: " + Files.readString(log));
   }
 
   BucketAccess bucket() {

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Servers that answer every single request rightly and lose writes when they race: run by {@code
- * external.sh s3proxy}.
+ * Tests that the probe rejects S3Proxy, which handles sequential requests correctly but loses
+ * concurrent writes. Run it with {@code external.sh s3proxy}.
  */
 @Tag("external")
 @Timeout(300)

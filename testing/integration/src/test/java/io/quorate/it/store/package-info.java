@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** The S3 adapter and the probe on servers that other people wrote. */
+/** Tests the S3 adapter and the store probe against third-party servers. */
 @NullMarked
 package io.quorate.it.store;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The test kit finds mistakes on which all replicas in one JVM agree. */
+/** Tests that the test kit detects bugs that cause no divergence between replicas in one JVM. */
 @Tag("full")
 @Isolated("asserts the JVM's default locale and time zone")
 final class HiddenMistakesTest {

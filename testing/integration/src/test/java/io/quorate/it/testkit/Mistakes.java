@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** What beginners do to a state machine. */
+/** State machines that each contain one common bug. */
 final class Mistakes {
   private Mistakes() {}
 
-  /** Answers depend on the time of day. */
+  /** Returns results that depend on the wall clock. */
   static final class ReadsTheClock extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -27,17 +27,17 @@ final class Mistakes {
     }
   }
 
-  /** The state depends on the time of day. */
+  /** Stores the wall clock time in its state. */
   static final class KeepsTheClock extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      // Not a cast, which is negative for 25 days in 50 and would break the invariant instead.
+      // A cast to int would be negative half of the time, and violate the stock invariant instead.
       items.put("last change", Math.floorMod(System.currentTimeMillis(), 1_000_000_000));
       return super.apply(command, context);
     }
   }
 
-  /** Answers depend on a clock that shows another time whenever it is read. */
+  /** Returns results that depend on {@code System.nanoTime()}, which differs on every call. */
   static final class ReadsAFineClock extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -46,7 +46,7 @@ final class Mistakes {
     }
   }
 
-  /** Draws for itself. */
+  /** Stores an unseeded random number in its state. */
   static final class DrawsLots extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -55,7 +55,7 @@ final class Mistakes {
     }
   }
 
-  /** Counts in a field that all replicas of a process share. */
+  /** Keeps a counter in a static field, which all replicas in a process share. */
   static final class SharesAField extends Stock {
     private static int count;
 
@@ -66,7 +66,7 @@ final class Mistakes {
     }
   }
 
-  /** Lists what it has in the order of identities. */
+  /** Returns results that depend on identity hash order. */
   static final class ListsByIdentity extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -88,7 +88,7 @@ final class Mistakes {
     GREY
   }
 
-  /** Lists enum constants in the order of their hash codes, which each JVM draws anew. */
+  /** Returns enum constants in hash order, which differs between JVMs. */
   static final class ListsEnums extends Stock {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -98,7 +98,7 @@ final class Mistakes {
     }
   }
 
-  /** Has a field that no snapshot has. */
+  /** Omits a field from its snapshots. */
   static final class ForgetsAField extends Stock {
     private int changes;
 
@@ -109,7 +109,7 @@ final class Mistakes {
     }
   }
 
-  /** Adds what it restores to what it has. */
+  /** Restores a snapshot without clearing the existing state. */
   static final class KeepsTheOld extends Stock {
     @Override
     public void restore(InputStream in, int version) throws IOException {
@@ -117,7 +117,7 @@ final class Mistakes {
     }
   }
 
-  /** Hands out its state instead of a copy. */
+  /** Captures its live state for a snapshot instead of a copy. */
   static final class HandsOutItsState extends Stock {
     @Override
     public SnapshotSource capture() {
@@ -125,7 +125,7 @@ final class Mistakes {
     }
   }
 
-  /** Notes who asked. */
+  /** Modifies its state in a query. */
   static final class NotesQueries extends Stock {
     @Override
     public byte[] query(byte[] query) {
@@ -146,7 +146,7 @@ final class Mistakes {
     }
   }
 
-  /** Writes a hash table as it comes. */
+  /** Writes snapshots in the iteration order of a hash map. */
   static final class WritesAHashTable extends Stock {
     WritesAHashTable() {
       items = new HashMap<>();
@@ -157,9 +157,7 @@ final class Mistakes {
       for (int i = 0; i < 99 && items.size() < 90; i++) {
         items.put("item " + i, i);
       }
-      items
-          .keySet()
-          .removeIf(name -> name.length() == 7); // leaves an order that nobody would get anew
+      items.keySet().removeIf(name -> name.length() == 7); // a restored map has a different order
       return super.apply(command, context);
     }
 
@@ -175,7 +173,7 @@ final class Mistakes {
     }
   }
 
-  /** Lets the last one be taken twice. */
+  /** Allows the stock to become negative. */
   static final class SellsWhatIsGone extends Stock {
     @Override
     boolean mayTake(int present) {

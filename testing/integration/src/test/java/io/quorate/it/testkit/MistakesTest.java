@@ -19,9 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The test kit for users' state machines: a sound one passes, and beginners' mistakes are named.
- */
+/** Tests that the test kit accepts a correct state machine and diagnoses common bugs. */
 @Tag("full")
 final class MistakesTest {
 

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A state in RocksDB survives what the test kit does to replicas, through snapshots and logs. */
+/** Tests that a RocksDB-backed state recovers from snapshots and logs under simulated faults. */
 final class RocksStateUnderFaultsTest {
   @TempDir private Path folder;
 
   private final List<Texts> opened = new ArrayList<>();
 
-  /** Appends the last letter of each command to the text of the first one. */
+  /** Appends the second byte of each command to the value whose key is the first byte. */
   private final class Texts implements RocksStateMachine {
     private final RocksState state = RocksState.open(folder.resolve("state" + opened.size()));
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The samples survive what the test kit does to services: a typed one, and one with effects. */
+/** Runs two samples under simulated faults: a typed state machine and one with effects. */
 @Tag("full")
 final class ServicesUnderFaultsTest {
 

@@ -15,21 +15,19 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * How many of each item there are. Commands are {@code add ITEM} and {@code take ITEM}; a query is
- * an item. Without mistakes; subclasses make one each.
+ * A correct inventory state machine, whose subclasses each add one bug. The commands are {@code add
+ * ITEM} and {@code take ITEM}, and a query returns the count of an item.
  */
 class Stock implements StateMachine {
   private static final String[] ITEMS = {"nail", "bolt", "screw", "nut"};
 
   Map<String, Integer> items = new TreeMap<>();
 
-  /** What a client asks next. */
   static byte[] draw(RandomGenerator random, int client) {
     String verb = random.nextInt(3) == 0 ? "take " : "add ";
     return bytes(verb + ITEMS[random.nextInt(ITEMS.length)]);
   }
 
-  /** An item to look at. */
   static byte[] ask(RandomGenerator random, int client) {
     return bytes(ITEMS[random.nextInt(ITEMS.length)]);
   }

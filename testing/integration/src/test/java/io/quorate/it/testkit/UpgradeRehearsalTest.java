@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The test kit passes a correct upgrade, and names each mistake in a wrong one. */
+/** Tests that the test kit accepts a correct upgrade and diagnoses faulty ones. */
 @Tag("full")
 final class UpgradeRehearsalTest {
   private static MachineSimulation<V1, OldCommand, String> upgrade(
