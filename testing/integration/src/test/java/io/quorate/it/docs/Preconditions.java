@@ -68,7 +68,11 @@ final class Preconditions implements AutoCloseable {
   }
 
   private void prepareGroup(String command) throws IOException {
-    if (command.contains("admin restore") || command.contains("--machine")) {
+    if (command.contains("admin restore")) {
+      replicas.ensureRunning("samples/conf/raft-3.conf");
+      shell.run(Documents.codeBlock("docs/operating/backup.md", "admin backup"));
+      replicas.stop();
+    } else if (command.contains("--machine")) {
       replicas.stop();
     } else if (command.contains("recover --")) {
       replicas.ensureRunning(Replicas.option(command, "--config"));
