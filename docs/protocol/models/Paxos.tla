@@ -1,34 +1,33 @@
 -------------------------------- MODULE Paxos --------------------------------
-(* Multi-Paxos as docs/protocol/paxos.md tells it. Each action is named after the method that    *)
-(* does it.                                                                                      *)
-(*                                                                                               *)
-(* An entry names all before it, so it is written here as the whole log that ends with it: a     *)
-(* sequence as long as its slot. Each part is the ballot and the proposer that sealed it.        *)
-(*                                                                                               *)
-(* Messages are never lost from the model: `promises`, `proposals` and `acks` keep, for each     *)
-(* ballot, whatever was sent in it, and any of that may arrive at any later time, again, or      *)
-(* never. Prepare is left out: it says nothing but the ballot, so an acceptor may promise any    *)
-(* ballot to anybody at any time.                                                                *)
-(*                                                                                               *)
-(* Left out: changes of members; snapshots; reads and leases; damaged and lost disks; and all    *)
-(* that is there for speed only.                                                                 *)
+(* Multi-Paxos as described in docs/protocol/paxos.md. Each action is named after the method that *)
+(* implements it.                                                                                 *)
+(*                                                                                                *)
+(* An entry's hash identifies all earlier entries, so the model represents an entry as the whole  *)
+(* log that ends with it. Each element is the ballot and the proposer that created the entry.     *)
+(*                                                                                                *)
+(* Messages are never removed: `promises`, `proposals` and `acks` keep everything sent in each    *)
+(* ballot, and any message may arrive late, repeatedly or never. Prepare is omitted because it    *)
+(* carries only the ballot: an acceptor may promise any ballot to any proposer at any time.       *)
+(*                                                                                                *)
+(* Not modeled: membership changes, snapshots, reads, leases, corrupt or lost disks, and          *)
+(* optimizations.                                                                                 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
-  Node,                               \* everybody is proposer, acceptor and learner
-  AcceptQuorum,                       \* so many decide a slot
+  Node,                               \* every node is proposer, acceptor and learner
+  AcceptQuorum,                       \* the size of a phase 2 quorum
   MaxBallot, MaxSlot, MaxRestarts,    \* bounds
-  LeftOut                             \* rules of paxos.md that are not kept, by their names
+  LeftOut                             \* names of the disabled rules of paxos.md
 
 VARIABLES
-  promised,     \* of each acceptor: it accepts nothing below this ballot
-  accepted,     \* of each acceptor and slot: the entry that it accepted last, and in which ballot
-  leads,        \* of each proposer: the ballot that it leads; 0 if none
-  promises,     \* of each ballot: Promise
-  proposals,    \* of each ballot: Accept, as <<proposer, entry>>
-  acks,         \* of each ballot and slot: Accepted, as who sent it
-  told,         \* of each ballot: up to where its leader calls all decided, in Alive and Accept
-  decided,      \* entries that a leader ever called decided, with all before them
+  promised,     \* per acceptor: the lowest ballot that it may accept
+  accepted,     \* per acceptor and slot: the last accepted entry and its ballot
+  leads,        \* per proposer: the ballot that it leads, or 0
+  promises,     \* per ballot: Promise messages
+  proposals,    \* per ballot: Accept messages, as <<proposer, entry>>
+  acks,         \* per ballot and slot: the senders of Accepted
+  told,         \* per ballot: the last slot that its leader has announced as decided
+  decided,      \* the entries that any leader has decided, with their predecessors
   restarts
 
 acceptors == <<promised, accepted, leads>>
@@ -45,7 +44,7 @@ IsPrefix(a, b) == Len(a) <= Len(b) /\ a = Prefix(b, Len(a))
 
 None == [in |-> 0, entry |-> <<>>]
 
-(* Any two quorums of the two phases meet, and so do two of phase 1. *)
+(* Every phase 1 quorum intersects every other quorum of either phase. *)
 PromiseQuorum ==
   IF Keeps("Let quorums of both phases meet")
   THEN Max({Cardinality(Node) \div 2 + 1, Cardinality(Node) - AcceptQuorum + 1})
@@ -70,7 +69,7 @@ Promise(n, proposer, b) ==
 
 Answers(n, b) == {p \in promises[b] : p.to = n}
 
-(* What the proposer knows to have been accepted for a slot, by itself and by those who promised. *)
+(* The accepted values for a slot that the proposer knows from its own log and from promises. *)
 Votes(n, b, s) ==
   {vote \in {accepted[n][s]} \cup {p.votes[s] : p \in Answers(n, b)} : vote.in > 0}
 
@@ -86,7 +85,7 @@ Choice(n, b, s) ==
       found == (CHOOSE vote \in votes : vote.in = wanted).entry
   IN IF votes # {} /\ IsPrefix(before, found) THEN found ELSE Append(before, <<b, n>>)
 
-(* Enough have promised: the proposer promises itself the ballot, and accepts what it proposes. *)
+(* A quorum has promised. The proposer promises the ballot too, and accepts its own proposals. *)
 Take(n, b) ==
   LET last == Max({0} \cup {s \in Slot : Votes(n, b, s) # {}})
       log == Choice(n, b, last)
@@ -131,7 +130,7 @@ Accept(n, b) ==
     /\ acks' = [acks EXCEPT ![b] = [s \in Slot |-> IF s \in taken THEN @[s] \cup {n} ELSE @[s]]]
     /\ UNCHANGED <<promises, proposals, told, decided, restarts>>
 
-(* A leader counts who has accepted its proposals: each slot by itself, and all up to the last. *)
+(* The leader counts acceptances separately for every slot up to the one that it decides. *)
 Count(n, slot) ==
   LET b == leads[n]
       counted(s) == IF Keeps("Count one ballot alone") THEN acks[b][s]
@@ -144,7 +143,7 @@ Count(n, slot) ==
   /\ told' = [told EXCEPT ![b] = slot]
   /\ UNCHANGED <<acceptors, promises, proposals, acks, restarts>>
 
-(* Power is cut. Only what was not durable is gone, and nobody has been told of that. *)
+(* A power loss erases only volatile state, which no sent message depends on. *)
 Restart(n) ==
   /\ restarts < MaxRestarts /\ restarts' = restarts + 1
   /\ leads' = [leads EXCEPT ![n] = 0]
@@ -162,13 +161,13 @@ Spec == Init /\ [][Next]_vars
 Alike == Permutations(Node)
 
 -----------------------------------------------------------------------------
-(* What holds *)
+(* Invariants *)
 
 OneHistory == \A a, b \in decided : IsPrefix(a, b) \/ IsPrefix(b, a)
 
 OneProposerABallot == \A b \in Ballot : Cardinality({p[1] : p \in proposals[b]}) <= 1
 
-(* What a learner applies: its leader calls the slot decided, and it has accepted something there. *)
+(* A learner applies a slot once its leader reports it as decided and it has accepted a value. *)
 Learns(n, s) ==
   /\ promised[n] > 0 /\ s <= told[promised[n]] /\ accepted[n][s].in > 0
   /\ accepted[n][s].in = promised[n] \/ ~Keeps("Learn only what was accepted in the leader's ballot")

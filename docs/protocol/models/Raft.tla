@@ -1,36 +1,38 @@
 -------------------------------- MODULE Raft --------------------------------
-(* Raft as docs/protocol/raft.md tells it. Each action is named after the method that does it.   *)
-(*                                                                                               *)
-(* Messages are never lost from the model: `asked`, `votes`, `ledger` and `acked` keep, for each *)
-(* term, whatever was sent in it, and any of that may arrive at any later time, again, or never. *)
-(* The log of a leader only grows, so all that it ever sends of it is a part of `ledger`.        *)
-(*                                                                                               *)
-(* Term and vote are durable before a message leaves that rests on them, so they are durable at  *)
-(* once here. The log is not: a leader sends entries that its own disk does not have yet.        *)
-(*                                                                                               *)
-(* Left out: pre-votes, which change no term; snapshots; damaged and lost disks; and all that is *)
-(* there for speed only.                                                                         *)
+(* Raft as described in docs/protocol/raft.md. Each action is named after the method that          *)
+(* implements it.                                                                                  *)
+(*                                                                                                 *)
+(* Messages are never removed: `asked`, `votes`, `ledger` and `acked` keep everything sent in each *)
+(* term, and any message may arrive late, repeatedly or never. A leader's log only grows, so       *)
+(* `ledger` contains every entry that the leader sends.                                            *)
+(*                                                                                                 *)
+(* The term and the vote are persisted before any message that depends on them, so the model makes *)
+(* them durable immediately. The log is different: a leader sends entries before it has persisted  *)
+(* them.                                                                                           *)
+(*                                                                                                 *)
+(* Not modeled: pre-votes (they change no term), snapshots, corrupt or lost disks, and             *)
+(* optimizations.                                                                                  *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
-  Node,                            \* everybody who is ever a member
-  Founders,                        \* the first voters
-  OtherVoters,                     \* sets of voters that a change may lead to
-  Nobody,                          \* who has a vote that was not given
+  Node,                            \* all nodes that are ever members
+  Founders,                        \* the initial voters
+  OtherVoters,                     \* possible voter sets after a membership change
+  Nobody,                          \* the value of `vote` before a replica has voted
   MaxTerm, MaxLog, MaxRestarts,    \* bounds
-  LeftOut                          \* rules that are not kept, to see that something breaks:
-                                   \* by their names in raft.md, or sections of the paper
+  LeftOut                          \* rules to disable, to check that an invariant fails:
+                                   \* names from raft.md, or sections of the paper
 
 VARIABLES
-  term, vote, role,   \* of each replica
-  log,                \* entries [term, old, new]: from there on old and new voters decide together
-  durable,            \* how many entries its disk has
-  agreed,             \* how many are known to be those of the leader of its term
+  term, vote, role,   \* per replica
+  log,                \* entries [term, old, new]; old and new are the voters of a joint configuration
+  durable,            \* the number of entries on disk
+  agreed,             \* the number of entries known to match the current leader's log
   commit,
-  asked,              \* of each term: RequestVote
-  votes,              \* of each term: VoteReply, as <<voter, candidate>>
-  ledger, told,       \* of each term: Append, as the log of its leader and what he knew committed
-  acked,              \* of each term: AppendOk, as the highest match of each replica
+  asked,              \* per term: RequestVote messages
+  votes,              \* per term: granted votes, as <<voter, candidate>>
+  ledger, told,       \* per term: the log and the commit index that the leader has sent
+  acked,              \* per term: the highest match index that each replica has acknowledged
   decided,            \* the committed log
   restarts
 
@@ -75,7 +77,7 @@ StartVote(n) ==
   /\ votes' = [votes EXCEPT ![t] = @ \cup {<<n, n>>}]
   /\ UNCHANGED <<log, durable, commit, ledger, told, acked, decided, restarts>>
 
-(* Any message of a later term will do; terms in between were asked for votes, too. *)
+(* Any message with a later term triggers this step. Each skipped term also had an election. *)
 EnterTerm(n) ==
   LET t == term[n] + 1 IN
   /\ t <= MaxTerm /\ asked[t] # {}
@@ -94,7 +96,7 @@ OnRequestVote(n) ==
     /\ votes' = [votes EXCEPT ![term[n]] = @ \cup {<<n, question.from>>}]
     /\ UNCHANGED <<term, role, log, durable, agreed, commit, asked, ledger, told, acked, decided, restarts>>
 
-(* What a leader appends others may have from then on. *)
+(* Followers may receive an entry as soon as the leader has appended it. *)
 Appends(n, entry) ==
   /\ Len(log[n]) < MaxLog
   /\ log' = [log EXCEPT ![n] = Append(@, entry)]
@@ -109,7 +111,7 @@ Lead(n) ==
   /\ told' = [told EXCEPT ![term[n]] = commit[n]]
   /\ UNCHANGED <<term, vote, durable, agreed, commit, asked, votes, acked, decided, restarts>>
 
-(* Heard no majority for long, or hands over: the term goes on without a leader. *)
+(* The leader steps down after losing its quorum or to transfer leadership. The term is unchanged. *)
 StepDown(n) ==
   /\ role[n] = "leader" /\ role' = [role EXCEPT ![n] = "follower"]
   /\ UNCHANGED <<term, vote, log, durable, agreed, commit, messages, decided, restarts>>
@@ -121,7 +123,7 @@ OnSubmitted(n) ==
   /\ role[n] = "leader" /\ Appends(n, Entry(term[n], Members(log[n])))
   /\ UNCHANGED <<term, vote, role, durable, agreed, commit, asked, votes, told, acked, decided, restarts>>
 
-(* An Append brings one entry or none; one with more does what several do. *)
+(* Each message carries at most one entry. A larger batch is equivalent to several messages. *)
 OnAppend(n, prev, count) ==
   LET leaders == ledger[term[n]]
       through == prev + count
@@ -141,7 +143,7 @@ OnAppend(n, prev, count) ==
               ELSE [acked EXCEPT ![term[n]][n] = Larger(@, through)]
   /\ UNCHANGED <<term, vote, asked, votes, ledger, told, decided, restarts>>
 
-(* The disk has all of the log by now: the AppendOk that waited for that leaves. *)
+(* The whole log is now durable, so the pending acknowledgement is sent. *)
 OnPersisted(n) ==
   /\ term[n] > 0
   /\ durable' = [durable EXCEPT ![n] = Len(log[n])]
@@ -157,9 +159,9 @@ AdvanceCommit(n, slot) ==
   /\ UNCHANGED <<term, vote, role, log, durable, agreed, asked, votes, ledger, acked, restarts>>
 
 -----------------------------------------------------------------------------
-(* Changes of members, and restarts *)
+(* Membership changes and restarts *)
 
-(* Old and new voters decide together first, then the new ones alone. *)
+(* Joint consensus: first the old and new voters decide together, then the new voters alone. *)
 Configure(n) ==
   LET now == Members(log[n])
       joint == now.old = now.new /\ Keeps("Ask old and new voters")
@@ -171,7 +173,7 @@ Configure(n) ==
        /\ Appends(n, Entry(term[n], [old |-> IF joint THEN now.old ELSE next, new |-> next]))
   /\ UNCHANGED <<term, vote, role, durable, agreed, commit, asked, votes, told, acked, decided, restarts>>
 
-(* Power is cut: what was not durable is gone. *)
+(* A power loss erases everything that is not durable. *)
 Restart(n) ==
   /\ restarts < MaxRestarts /\ restarts' = restarts + 1
   /\ role' = [role EXCEPT ![n] = "follower"]
@@ -180,8 +182,8 @@ Restart(n) ==
   /\ vote' = IF Keeps("Promise only what is durable") THEN vote ELSE [vote EXCEPT ![n] = Nobody]
   /\ UNCHANGED <<term, durable, messages, decided>>
 
-(* Figure 8 of the paper, where two leaders have each left an entry on their own disk only: from   *)
-(* here it is not far to what breaks when entries of earlier terms are counted.                   *)
+(* The state in Figure 8 of the paper: two leaders have each stored an entry only locally. From   *)
+(* here, committing entries of earlier terms by counting replicas violates safety in a few steps. *)
 Figure8 ==
   LET a == CHOOSE n \in Node : TRUE
       b == CHOOSE n \in Node \ {a} : TRUE
@@ -215,7 +217,7 @@ Spec == Init /\ [][Next]_vars
 Alike == Permutations(Node)
 
 -----------------------------------------------------------------------------
-(* What holds *)
+(* Invariants *)
 
 OneLeaderATerm ==
   \A a, b \in Node : role[a] = "leader" /\ role[b] = "leader" /\ term[a] = term[b] => a = b
@@ -224,16 +226,16 @@ LogsMatch ==
   \A a, b \in Node : \A slot \in 1..Smaller(Len(log[a]), Len(log[b])) :
     log[a][slot].term = log[b][slot].term => Prefix(log[a], slot) = Prefix(log[b], slot)
 
-(* Whoever knows an entry to be committed has the one that was decided. *)
+(* Every replica's committed entries match the committed log. *)
 CommittedIsDecided ==
   \A n \in Node : commit[n] <= Len(log[n]) /\ IsPrefix(Prefix(log[n], commit[n]), decided)
 
-(* A leader whom nobody has overtaken has all that was decided. *)
+(* A leader that has not been superseded has all committed entries. *)
 LeadersAreComplete ==
   \A n \in Node :
     role[n] = "leader" /\ (\A other \in Node : term[other] <= term[n]) => IsPrefix(decided, log[n])
 
-(* Whatever power is cut, enough disks keep it. *)
+(* Committed entries are durable on enough replicas to survive any power loss. *)
 DecidedIsDurable ==
   Quorum({n \in Node : IsPrefix(decided, Prefix(log[n], durable[n]))}, Members(decided))
 =============================================================================

@@ -1,19 +1,21 @@
 ---------------------------------- MODULE S3 ----------------------------------
-(* The protocol of docs/protocol/s3.md: one object `root` that is compared and set, and objects     *)
-(* `slots[<<epoch, slot>>]` that are created if absent, which a delete makes possible again.        *)
-(*                                                                                                  *)
-(* Requests stay in `sent` for ever: each may be executed late, again, or never. Answers arrive or  *)
-(* are lost. Each replacement of the root has a version that no other ever has: its nonce, and with *)
-(* it its ETag. Actions are named after the methods that do them; "Execute..." is the bucket.       *)
-(*                                                                                                  *)
-(* Left out: leases, pushes and reads at followers, which S3ModelTest has; hand-over; the sweeper.  *)
+(* The protocol of docs/protocol/s3.md. The object `root` is updated by compare-and-set. The       *)
+(* objects `slots[<<epoch, slot>>]` are created if absent, and can be created again after a        *)
+(* delete.                                                                                         *)
+(*                                                                                                 *)
+(* Requests stay in `sent` forever: each may be executed late, repeatedly or never. Responses may  *)
+(* be lost. Each replacement of the root has a unique version, which models its nonce and ETag.    *)
+(* Actions are named after the methods that implement them; "Execute..." actions are the bucket's. *)
+(*                                                                                                 *)
+(* Not modeled: leases, pushes and follower reads (S3ModelTest covers these), leadership transfer, *)
+(* and the sweeper.                                                                                *)
 EXTENDS Integers, Sequences, FiniteSets
 
 CONSTANTS
-  Node, Founder,                                       \* who has created the root
-  Window,                                              \* slots that a leader may have under way
+  Node, Founder,                                       \* Founder is the node that created the root
+  Window,                                              \* the maximum number of slots in flight
   MaxEpoch, MaxSlot, MaxCommands, MaxSnapshots,        \* bounds
-  LeftOut                                              \* rules of s3.md that are not kept, by their names
+  LeftOut                                              \* names of the disabled rules of s3.md
 
 VARIABLES root, slots, sent, replica, log, acknowledged, denied, staleRead, versions, commands, snapshots
 
@@ -31,7 +33,7 @@ IsEntry(object) == object \in 1..MaxCommands
 OPEN == 0
 
 -----------------------------------------------------------------------------
-(* The root: segments tell which epoch wrote which slots, `ends` where each earlier epoch ended.    *)
+(* The root. Its segments map epochs to slots, and `ends` records where each earlier epoch ended. *)
 
 Has(segment, slot) == segment.start <= slot /\ (segment.end = OPEN \/ slot < segment.end)
 Covering(r, slot) == {i \in 1..Len(r.segments) : Has(r.segments[i], slot)}
@@ -51,7 +53,7 @@ Published(r, version, slot) ==
   IN [r EXCEPT !.version = version, !.snapshot = slot, !.watermark = slot + 1,
                !.segments = SelectSeq(@, Kept)]
 
-(* The commit rule: an entry counts once all before it do, along the segments. *)
+(* The commit rule: an entry is committed once all earlier entries in the segments are. *)
 RECURSIVE Committed(_, _, _)
 Committed(l, r, objects) ==
   LET next == Len(l) + 1  epoch == EpochOf(r, next) IN
@@ -79,7 +81,7 @@ Applied(n) == Len(replica[n].applied)
 View(n) == replica[n].view[1]
 Leads(n) == replica[n].role = "leading"
 
-(* Commands under way, by slot. *)
+(* Commands in flight, by slot. *)
 UnderWay(n) == Applied(n) + 1 .. replica[n].next - 1
 Mine(n, slot) == replica[n].mine[slot - Applied(n)]
 
@@ -97,7 +99,7 @@ OnSubmitted(n) ==
 
 Awaits(n, request) == Leads(n) /\ replica[n].epoch = request.epoch /\ request.slot \in UnderWay(n)
 
-(* An entry, or a seal, is created if there is nothing; the answer is heard or lost. *)
+(* Creates an entry or a seal if the key is absent. The response may be lost. *)
 ExecuteCreate(request) ==
   LET key == <<request.epoch, request.slot>>  n == request.from IN
   /\ request.kind = "create" /\ slots[key] = ABSENT
@@ -108,7 +110,7 @@ ExecuteCreate(request) ==
         /\ replica' = [replica EXCEPT ![n].durable = @ \cup {request.slot}]
   /\ UNCHANGED <<root, sent, ghosts, budgets>>
 
-(* After 412 or no answer the key tells: Read back what is unclear. *)
+(* After HTTP 412 or a lost response, the leader reads the key. Rule: Read back what is unclear. *)
 ReadBack(n, slot) ==
   LET found == slots[<<replica[n].epoch, slot>>] IN
   /\ Leads(n) /\ slot \in UnderWay(n) /\ found # ABSENT
@@ -117,7 +119,7 @@ ReadBack(n, slot) ==
        ELSE [replica EXCEPT ![n].durable = @ \cup {slot}]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
-(* Acknowledge without gaps. *)
+(* Rule: Acknowledge without gaps. *)
 OnStored(n) ==
   LET slot == Applied(n) + 1 IN
   /\ Leads(n) /\ slot \in replica[n].durable
@@ -126,7 +128,8 @@ OnStored(n) ==
                                 ![n].durable = @ \ {slot}]
   /\ UNCHANGED <<root, slots, sent, log, denied, staleRead, budgets>>
 
-(* Ask the root about seals and gaps: which of its commands are in the log, and which never will be. *)
+(* The root determines which of the leader's commands are committed and which never will be. Rule: *)
+(* Ask the root about seals and gaps.                                                              *)
 Resolve(n) ==
   LET over == root.epoch > replica[n].epoch
       sealed == replica[n].sealed # 0 /\ replica[n].sealed = Applied(n) + 1
@@ -144,7 +147,7 @@ OnRead(n) ==
   /\ replica' = [replica EXCEPT ![n].reads = Max({0} \cup {a[1] : a \in acknowledged})]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
-(* Check the root after a read has come. *)
+(* Rule: Check the root after a read has come. *)
 ServeRead(n) ==
   /\ Leads(n) /\ replica[n].reads # -1
   /\ root.epoch = replica[n].epoch \/ ~Keeps("Check the root after a read has come")
@@ -201,7 +204,7 @@ LoadSnapshot(n) ==
   /\ replica' = [replica EXCEPT ![n].applied = SubSeq(log, 1, View(n).snapshot)]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
-(* Followers and claimants alike apply what links to their log. *)
+(* Followers and candidates both apply entries that extend their hash chain. *)
 TakeEntry(n) ==
   LET slot == Applied(n) + 1 IN
   /\ replica[n].role \in {"following", "sealing"} /\ replica[n].view # <<>>
@@ -226,7 +229,7 @@ SendSeal(n, slot) ==
   /\ sent' # sent
   /\ UNCHANGED <<root, slots, replica, log, ghosts, budgets>>
 
-(* The end is known; the root is replaced on the ETag that was read before all else. *)
+(* Once the end of the log is known, the root is replaced, conditional on the ETag read first. *)
 OnSealedEnd(n) ==
   LET end == Applied(n) + 1
       found == slots[<<replica[n].epoch, end>>]
@@ -246,7 +249,7 @@ ExecuteTakeOver(request) ==
   /\ log' = Committed(log, root', slots)
   /\ UNCHANGED <<slots, sent, replica, ghosts, budgets>>
 
-(* Whoever reads its own nonce in the root has won. *)
+(* A candidate that finds its own nonce in the root has become the leader. *)
 OnReplaced(n) ==
   /\ replica[n].role = "replacing" /\ root.version = replica[n].replacement
   /\ replica' = [replica EXCEPT ![n] = Leader(root, @.applied)]
@@ -271,7 +274,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-(* What holds *)
+(* Invariants *)
 
 AcknowledgedIsLogged == \A a \in acknowledged : a[1] <= Len(log) /\ log[a[1]] = a[2]
 DeniedIsNotLogged == \A slot \in 1..Len(log) : log[slot] \notin denied

@@ -1,31 +1,31 @@
 --------------------------------- MODULE Vsr ---------------------------------
-(* Viewstamped Replication as docs/protocol/vsr.md tells it. Each action is named after the      *)
-(* method that does it. A log is the views of origin of its ops: two logs with the same view at  *)
-(* an op are the same up to there, which is checked here like everything else.                   *)
-(*                                                                                               *)
-(* `offers`, `ledger` and `acked` keep, for each view, whatever was sent in it, and any of that  *)
-(* may arrive at any later time, again, or never. StartViewChange is left out, since no safety   *)
-(* rests on it: anybody may enter a later view at any time. What a backup has received counts    *)
-(* from when its disk has it; a primary sends ops that its own disk does not have yet.           *)
-(*                                                                                               *)
-(* Left out: checkpoints, changes of members, lost disks, and all that is there for speed only.  *)
+(* Viewstamped Replication as described in docs/protocol/vsr.md. Each action is named after the    *)
+(* method that implements it. A log is the sequence of the views in which its ops originated. Two  *)
+(* logs with the same view at an op are equal up to that op, which the model also checks.          *)
+(*                                                                                                 *)
+(* `offers`, `ledger` and `acked` keep everything sent in each view, and any message may arrive    *)
+(* late, repeatedly or never. StartViewChange is omitted because safety does not depend on it: any *)
+(* replica may enter a later view at any time. A backup's ops count once they are durable. A       *)
+(* primary sends ops before it has persisted them.                                                 *)
+(*                                                                                                 *)
+(* Not modeled: checkpoints, membership changes, lost disks, and optimizations.                    *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS
-  Replicas,                                  \* how many there are
+  Replicas,                                  \* the number of replicas
   MaxView, MaxLog, MaxRestarts, MaxDamage,   \* bounds
-  LeftOut                                    \* rules of vsr.md that are not kept, by their names
+  LeftOut                                    \* names of the disabled rules of vsr.md
 
 VARIABLES
-  view, lastNormal, status,   \* of each replica
+  view, lastNormal, status,   \* per replica
   log,                        \* the log of the last normal view
-  here,                       \* how many of its ops are here; the others are known by name
-  damaged,                    \* those of them that the disk cannot give any more
-  durable,                    \* how many are durable: all but at a primary
+  here,                       \* the number of ops stored locally; of the others, only the view is known
+  damaged,                    \* the stored ops that are corrupt
+  durable,                    \* the number of durable ops; only a primary has ops that are not durable
   commit,
-  offers,                     \* of each view: DoViewChange
-  ledger, told,               \* of each view: StartView, Prepare, Commit, as its log and commit
-  acked,                      \* of each view: PrepareOk, as the highest op of each replica
+  offers,                     \* per view: DoViewChange messages
+  ledger, told,               \* per view: the log and commit-number sent in StartView, Prepare and Commit
+  acked,                      \* per view: the highest op in each replica's PrepareOk
   decided,                    \* the committed log
   restarts, damages
 
@@ -43,10 +43,10 @@ Smaller(a, b) == IF a < b THEN a ELSE b
 Prefix(l, n) == SubSeq(l, 1, n)
 IsPrefix(a, b) == Len(a) <= Len(b) /\ a = Prefix(b, Len(a))
 
-(* How many ops two logs have in common. *)
+(* The length of the common prefix of two logs. *)
 Agreement(a, b) == Max({k \in 0..Smaller(Len(a), Len(b)) : k = 0 \/ a[k] = b[k]})
 
-(* What may be acknowledged: nothing from the first damaged op on that is not known as committed. *)
+(* A replica acknowledges only the ops before its first corrupt op not known to be committed. *)
 Sound(have, bad, committed) ==
   Max({k \in 0..have : \A op \in bad : op <= k => op <= committed})
 
@@ -62,8 +62,8 @@ Init ==
 -----------------------------------------------------------------------------
 (* View changes *)
 
-(* Enters the next view, and offers its log to the primary of that. Whoever skips views does the  *)
-(* same as one whose offers for them are lost.                                                   *)
+(* A replica enters the next view and sends its log to that view's primary. Skipping views is *)
+(* equivalent to losing the DoViewChange messages for them.                                   *)
 Enter(n) ==
   LET v == view[n] + 1 IN
   /\ v <= MaxView
@@ -79,7 +79,8 @@ Denies(offer, op, v) ==
   /\ ~Holds(offer, op, v)
   /\ ~(op <= offer.here /\ offer.log[op] = v) \/ ~Keeps("Never deny a damaged op")
 
-(* LogChoice.choose: the longest log of the latest normal view, up to what is surely not committed. *)
+(* LogChoice.choose: the longest log of the latest normal view, without the suffix that is *)
+(* provably uncommitted.                                                                   *)
 Longest(given) ==
   LET latest == Max({o.lastNormal : o \in given})
       canon == IF Keeps("Choose the log by view before length")
@@ -91,7 +92,7 @@ MayCut(given, l, op) ==
   \/ Cardinality({o \in given : Denies(o, op, l[op])}) >= Replicas - Quorum + 1
   \/ ~Keeps("Cut off only what enough deny")
 
-(* The new primary takes the chosen log, of which it may lack ops yet. *)
+(* The new primary adopts the chosen log. It may still have to fetch some of the ops. *)
 Choose(n, given) ==
   LET v == view[n]
       longest == Longest(given)
@@ -109,7 +110,7 @@ Choose(n, given) ==
   /\ durable' = [durable EXCEPT ![n] = agreed]
   /\ UNCHANGED <<view, commit, messages, ghosts>>
 
-(* An op by its name, from anybody who has it. *)
+(* Fetches a missing op from any replica that has it. *)
 HasOp(other, op, v) == op <= here[other] /\ log[other][op] = v /\ op \notin damaged[other]
 
 Fetch(n) ==
@@ -130,7 +131,7 @@ Lead(n) ==
 
 Started(v) == \E n \in Node : acked[v][n] > 0 \/ (view[n] = v /\ status[n] = "primary")
 
-(* A backup takes the log of the view by name, and acknowledges what it has of it. *)
+(* A backup adopts the description of the view's log, and acknowledges the ops that it has. *)
 OnStartView(n, v) ==
   LET agreed == Agreement(Prefix(log[n], here[n]), ledger[v])
       bad == {op \in damaged[n] : op <= agreed}
@@ -154,7 +155,7 @@ OnSubmitted(n) ==
               ELSE [acked EXCEPT ![view[n]][n] = here'[n]]
   /\ UNCHANGED <<view, lastNormal, status, damaged, durable, commit, offers, told, ghosts>>
 
-(* The next op of the view, whether the backup knew its name or not. *)
+(* A backup receives the next op of the view, whether or not its log already describes that op. *)
 OnPrepare(n) ==
   LET v == view[n]  op == here[n] + 1 IN
   /\ status[n] = "backup" /\ v > 0 /\ lastNormal[n] = v /\ op <= Len(ledger[v])
@@ -163,7 +164,7 @@ OnPrepare(n) ==
   /\ acked' = [acked EXCEPT ![v][n] = Sound(op, damaged[n], commit[n])]
   /\ UNCHANGED <<view, lastNormal, status, damaged, commit, offers, ledger, told, ghosts>>
 
-(* What was told in an earlier view holds in this one, whose log has all of it. *)
+(* A commit-number from an earlier view is still valid, because this view's log has those ops. *)
 OnCommit(n) ==
   LET known == Smaller(Max({0} \cup {told[v] : v \in 1..view[n]}), here[n]) IN
   /\ status[n] = "backup" /\ view[n] > 0 /\ known > commit[n]
@@ -176,7 +177,7 @@ OnPersisted(n) ==
   /\ acked' = [acked EXCEPT ![view[n]][n] = here[n]]
   /\ UNCHANGED <<view, lastNormal, status, log, here, damaged, commit, offers, ledger, told, ghosts>>
 
-(* Ops of earlier views count like those of this one. *)
+(* Ops of earlier views are committed in the same way as those of the current view. *)
 AdvanceCommit(n, op) ==
   /\ status[n] = "primary" /\ op \in commit[n] + 1 .. Len(log[n])
   /\ Cardinality({other \in Node : \E v \in 1..view[n] :
@@ -189,7 +190,7 @@ AdvanceCommit(n, op) ==
 -----------------------------------------------------------------------------
 (* Faults *)
 
-(* A primary that restarts may have lost ops that others have: it must not number anew. *)
+(* A restarted primary may have lost ops that backups have, so it must not reuse their numbers. *)
 Restart(n) ==
   LET kept == IF status[n] = "primary" THEN Prefix(log[n], durable[n]) ELSE log[n]
       resumes == status[n] = "primary" /\ ~Keeps("Never lead a view twice")
@@ -228,7 +229,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-(* What holds *)
+(* Invariants *)
 
 (* The same view of origin at an op means the same log up to there. *)
 ViewsNameLogs ==
@@ -238,12 +239,12 @@ ViewsNameLogs ==
 CommittedIsDecided ==
   \A n \in Node : commit[n] <= here[n] /\ IsPrefix(Prefix(log[n], commit[n]), decided)
 
-(* The log of a view has all that was decided before the view began. *)
+(* The log of a view contains every op that was committed before the view began. *)
 PrimariesAreComplete ==
   \A n \in Node :
     status[n] = "primary" /\ (\A other \in Node : view[other] <= view[n]) => IsPrefix(decided, log[n])
 
-(* Whatever power is cut, a disk of each quorum has had it. *)
+(* Every quorum contains a replica that has persisted each committed op. *)
 DecidedIsDurable ==
   Cardinality({n \in Node : IsPrefix(decided, Prefix(log[n], durable[n]))}) >= Quorum
 =============================================================================
