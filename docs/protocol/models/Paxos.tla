@@ -73,7 +73,7 @@ Answers(n, b) == {p \in promises[b] : p.to = n}
 Votes(n, b, s) ==
   {vote \in {accepted[n][s]} \cup {p.votes[s] : p \in Answers(n, b)} : vote.in > 0}
 
-(* The log that it proposes up to a slot. A slot gets a no-op if it has no votes, or if
+(* The log that a new leader proposes up to a slot. A slot gets a no-op if it has no votes, or if
    the entry that was accepted last does not link to the slot before. *)
 RECURSIVE Choice(_, _, _)
 Choice(n, b, s) ==
@@ -112,8 +112,8 @@ OnSubmitted(n) ==
        @ \cup {<<n, Append(OwnLog(n), <<leads[n], n>>)>>}]
   /\ UNCHANGED <<acceptors, promises, acks, told, decided, restarts>>
 
-(* An entry that links to the log is accepted with all before it, and what does not go with it gives
-   way. One beyond a gap is accepted by itself. A leader accepts its own like everybody else. *)
+(* An entry that links to the log is accepted with its predecessors, and replaces conflicting
+   entries. An entry beyond a gap is accepted alone. The leader is an acceptor like any other. *)
 Accept(n, b) ==
   \E p \in proposals[b] :
     LET entry == p[2]
