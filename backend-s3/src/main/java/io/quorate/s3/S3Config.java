@@ -40,7 +40,8 @@ public record S3Config(
     CHECK.require(
         PREFIX.matcher(prefix).matches() && prefix.length() <= 200,
         "prefix",
-        "must be at most 200 letters, digits, '.', '-', '_', and '/' between these, was \""
+        "must be at most 200 letters, digits, '.', '-' or '_', with '/' only as a "
+            + "separator, was \""
             + prefix
             + "\"");
   }
@@ -163,7 +164,7 @@ public record S3Config(
       CHECK.require(
           lease.compareTo(Duration.ofMinutes(1)) <= 0,
           "lease",
-          "must be at most 1 m, since a take-over waits for as long");
+          "must be at most 1 minute, because a takeover waits for the lease to expire");
       CHECK.require(
           clockDriftMax >= 0 && clockDriftMax <= 0.5,
           "clock-drift-max",

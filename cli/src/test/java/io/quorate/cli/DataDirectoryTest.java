@@ -54,7 +54,7 @@ class DataDirectoryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"rocksdb, .log, the log lost its end", "segments, .segment, damaged: "})
+  @CsvSource({"rocksdb, .log, the tail of the log was lost", "segments, .segment, damaged: "})
   void damagedFilesAreFoundByInspect(String log, String ending, String found) throws IOException {
     kind = log;
     writeSome("orders");

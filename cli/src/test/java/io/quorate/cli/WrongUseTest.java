@@ -57,7 +57,7 @@ class WrongUseTest {
           s3 probe --bucket b --endpoint 127.0.0.1:9000 ¦ --endpoint: "127.0.0.1:9000" is not a URL such as http://127.0.0.1:9000
           s3 serve --latency slow ¦ Invalid value for option '--latency': expected one of [NONE, STANDARD, EXPRESS] (case-insensitive) but was 'slow'
           s3 serve --port 70000 ¦ --port must be between 0 and 65535, was 70000
-          s3 serve --faults rain=1 ¦ --faults: not a fault: rain=1; write name=share of seed, throttled, conflicts, errors, lost, late, late-max-ms, slow-lists
+          s3 serve --faults rain=1 ¦ --faults: invalid fault: rain=1; use name=value, where name is one of seed, throttled, conflicts, errors, lost, late, late-max-ms, slow-lists
           compare --price no/such ¦ there is no price file no/such
           compare --price pom.xml ¦ the price file pom.xml cannot be used: it must be a JSON object with the texts name, date, source, and the numbers perMillionWrites, perMillionReads, perGigabyteUp, perGigabyteDown, if wanted an object hosting as in docs/results.md, and nothing else; what is wrong begins in line 1
           compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= and values with commas between, such as clients=1,16,64; was "cores=1"

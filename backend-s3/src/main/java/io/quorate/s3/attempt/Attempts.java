@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Attempts {
   private static final ObjectResult CLOSED =
-      new ObjectResult.Unclear("the store was closed before the answer came");
+      new ObjectResult.Unclear("the store was closed before the request completed");
 
   private final ConcurrentHashMap<Long, CompletableFuture<ObjectResult>> underWay =
       new ConcurrentHashMap<>();
@@ -51,7 +51,7 @@ public final class Attempts {
     } else {
       answer.completeOnTimeout(
           new ObjectResult.Unclear(
-              "no answer within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms"),
+              "request timed out after " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms"),
           timeoutNanos,
           TimeUnit.NANOSECONDS);
     }

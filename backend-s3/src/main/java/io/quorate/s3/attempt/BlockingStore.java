@@ -98,7 +98,7 @@ public final class BlockingStore {
     do {
       ObjectResult result = finish(begin(new ObjectRequest.List(prefix, continuation)));
       if (!(result instanceof ObjectResult.Listed listed)) {
-        throw new IOException("the list of " + prefix + " was answered with " + result);
+        throw new IOException("unexpected response when listing " + prefix + ": " + result);
       }
       items.addAll(listed.items());
       continuation = listed.continuation();
@@ -119,13 +119,14 @@ public final class BlockingStore {
     for (int failures = 1; result.isTransient(); failures++) {
       if (failures == policy.attemptsMax
           || System.nanoTime() - startNanos > policy.budget.toNanos()) {
-        throw new IOException("the store gives no clear answer about " + key + ": " + why(result));
+        throw new IOException(
+            "the store request for " + key + " failed after all retries: " + why(result));
       }
       Waits.pause(policy.pauseAfter(failures));
       result = await(attempt(pending.request, failures), failures);
     }
     if (result instanceof ObjectResult.Refused refused) {
-      throw new IOException("the store refuses " + key + ": " + refused.what());
+      throw new IOException("the store rejected the request for " + key + ": " + refused.what());
     }
     return result;
   }
@@ -149,8 +150,8 @@ public final class BlockingStore {
   private static String why(ObjectResult failure) {
     return switch (failure) {
       case ObjectResult.Unclear unclear -> unclear.what();
-      case ObjectResult.Throttled throttled -> "it asks for less load";
-      default -> "others write there";
+      case ObjectResult.Throttled throttled -> "requests are being throttled";
+      default -> "conflict with a concurrent write";
     };
   }
 

@@ -40,8 +40,8 @@ final class Answers {
           .<ObjectResult>map(why -> new ObjectResult.Unclear(place + ": no credentials: " + why))
           .orElseGet(() ->
               refused(
-                  "there are no credentials for it: set AWS_ACCESS_KEY_ID and"
-                      + " AWS_SECRET_ACCESS_KEY, a profile, or a role of this machine"));
+                  "no credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or "
+                      + "configure a profile or an instance role"));
     }
     return new ObjectResult.Unclear(place + ": " + innermost(cause));
   }
@@ -68,11 +68,12 @@ final class Answers {
       case 301, 302, 307, 308 -> elsewhere(answer);
       case 405, 501 ->
           refused(
-              "it does not know this request (%s): a server that knows conditional writes is needed"
+              "unsupported request (%s); use a server that supports conditional writes"
                   .formatted(said(answer)));
       case 400, 411, 413, 414, 416 ->
           refused(
-              "it does not take this request (%s): correct what it names".formatted(said(answer)));
+              "invalid request (%s); correct the problem that the server reports"
+                  .formatted(said(answer)));
       default -> unclear(answer); // other kinds of 404, 409, 500
     };
   }
@@ -89,7 +90,7 @@ final class Answers {
       case 507 -> full(answer);
       case 413 ->
           refused(
-              "somebody on the way to it takes no request of this size (%s): raise that limit"
+              "the request is too large for a proxy or gateway (%s); raise its size limit"
                   .formatted(said(answer)));
       case 301, 308 -> elsewhere(answer);
       default -> unclear(answer);
@@ -118,24 +119,23 @@ final class Answers {
       // Returned for a new bucket until its name has propagated.
       case "TemporaryRedirect" -> unclear(answer);
       case "NoSuchBucket" ->
-          refused("there is no such bucket: create it, or correct its name or region");
+          refused("the bucket does not exist; create it, or correct its name or region");
       case "RequestTimeTooSkewed" ->
           refused(
-              "its clock and that of this machine differ by more than it allows (%s): set the clock"
+              "the local clock differs too much from the server's (%s); set the clock"
                   .formatted(said(answer)));
       case "SignatureDoesNotMatch", "InvalidAccessKeyId", "AuthorizationQueryParametersError" ->
           refused(
-              "it does not know these credentials (%s): check the access key and its secret"
+              "invalid credentials (%s); check the access key and its secret"
                   .formatted(said(answer)));
       // Ceph's quota error, and MinIO's errors for a bucket quota and for full disks.
       case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" -> full(answer);
       case "InvalidObjectState" ->
           refused(
-              "%s is archived (%s): restore it, and let no rule archive what is below the prefix"
+              "%s is archived (%s); restore it, and exclude the prefix from lifecycle rules"
                   .formatted(request.key(), said(answer)));
       case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
-          refused(
-              "the session of these credentials has ended (%s): renew it".formatted(said(answer)));
+          refused("the session token has expired (%s); renew it".formatted(said(answer)));
       case "PermanentRedirect",
           "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException" ->
@@ -167,32 +167,30 @@ final class Answers {
         };
     String said = said(answer);
     String right = "s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix and s3:ListBucket";
-    right += " on the bucket, without which an absent object looks forbidden";
+    right += " on the bucket (without it, a missing object is reported as access denied)";
     if (said.contains("kms:")) {
       right = "kms:Decrypt and kms:GenerateDataKey on the key that encrypts the bucket";
     } else if (said.contains("s3express:")) {
       right = "s3express:CreateSession on the bucket";
     }
     return refused(
-        "it forbids %s of %s (%s): grant %s".formatted(action, request.key(), said, right));
+        "access denied for %s on %s (%s); grant %s".formatted(action, request.key(), said, right));
   }
 
   private ObjectResult elsewhere(S3Exception answer) {
     Optional<String> region = header(answer, "x-amz-bucket-region");
     if (region.isPresent()) {
-      return refused("it is in the region %s: set the region to that".formatted(region.get()));
+      return refused("wrong region; set the region to %s".formatted(region.get()));
     }
     return refused(
         header(answer, "Location")
-            .map(to -> "its endpoint sends everybody to %s: correct the endpoint".formatted(to))
-            .orElse(
-                "it is in another region or at another endpoint (%s): correct them"
-                    .formatted(said(answer))));
+            .map(to -> "the endpoint redirects to %s; correct the endpoint".formatted(to))
+            .orElse("wrong region or endpoint (%s); check both settings".formatted(said(answer))));
   }
 
   private ObjectResult full(S3Exception answer) {
     return new ObjectResult.Refused(
-        "bucket %s: it has no room (%s): free some space there, or raise its quota"
+        "bucket %s: out of space (%s); free some space or raise its quota"
             .formatted(place, said(answer)),
         true);
   }
@@ -230,8 +228,9 @@ final class Answers {
     if (!code.isEmpty()) {
       return message == null || message.isBlank() ? code : code + ": " + message.strip();
     }
-    return answer.statusCode()
-        + " without the code that a store gives"
+    return "HTTP "
+        + answer.statusCode()
+        + " without an S3 error code"
         + header(answer, "Server").map(name -> ", from " + name).orElse("");
   }
 

@@ -93,7 +93,8 @@ public final class AwsObjectStore implements ObjectStore {
       return new AwsObjectStore(access);
     } catch (SdkException e) {
       throw new IllegalArgumentException(
-          "bucket %s cannot be used (%s): set its region".formatted(access.place(), e.getMessage()),
+          "cannot create a client for bucket %s (%s); set its region"
+              .formatted(access.place(), e.getMessage()),
           e);
     }
   }
@@ -254,7 +255,7 @@ public final class AwsObjectStore implements ObjectStore {
 
   private ObjectResult listed(ListObjectsV2Response page) {
     if (page.isTruncated() == null && page.name() == null) {
-      return without(page, "a list"); // the SDK parses any other body as an empty list
+      return without(page, "an object listing"); // the SDK parses any other body as an empty list
     }
     List<ObjectResult.Item> items =
         page.contents().stream()
@@ -290,13 +291,13 @@ public final class AwsObjectStore implements ObjectStore {
   private ObjectResult unlessPage(SdkResponse answer, ObjectResult meaning) {
     return Answers.isPage(answer.sdkHttpResponse())
         ? new ObjectResult.Unclear(
-            access.place() + ": a page for people came instead of the store's answer")
+            access.place() + ": received an HTML page instead of an S3 response")
         : meaning;
   }
 
   private ObjectResult without(SdkResponse answer, String what) {
     return unlessPage(
-        answer, new ObjectResult.Unclear(access.place() + ": it answered without " + what));
+        answer, new ObjectResult.Unclear(access.place() + ": received a response without " + what));
   }
 
   private String condition(String etag) {

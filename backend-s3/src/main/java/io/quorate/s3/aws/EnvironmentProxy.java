@@ -22,7 +22,7 @@ final class EnvironmentProxy {
         || host != null && proxy.nonProxyHosts().stream().anyMatch(host::matches)) {
       return "";
     }
-    return " (through the proxy %s:%s of the environment; NO_PROXY names who is to be reached without)"
+    return " (via proxy %s:%s from the environment; set NO_PROXY to connect directly)"
         .formatted(proxy.host(), proxy.port());
   }
 }

@@ -43,8 +43,8 @@ public final class S3Backend implements Backend {
   @Override
   public byte[] afterLostDisk(int members) throws CannotRecover {
     throw new CannotRecover(
-        "backend = s3 needs no recovery: the store is the state, and the data directory only a"
-            + " copy of parts of it; just start the replica");
+        "backend = s3 needs no recovery: the state is in the bucket, and the data "
+            + "directory is only a cache; just start the replica");
   }
 
   @Override

@@ -83,7 +83,7 @@ public final class BucketBackups implements BackupStore {
 
   private void refuseExisting(String name) throws IOException {
     if (calls.get(base + name + MANIFEST) != null) {
-      throw new IOException(describe(name) + " exists already: name another one");
+      throw new IOException(describe(name) + " already exists; choose another name");
     }
   }
 
@@ -123,7 +123,7 @@ public final class BucketBackups implements BackupStore {
     } catch (NumberFormatException e) {
       // Reported below, like any other malformed header.
     }
-    throw new DamagedBackup(describe(name), "it does not say of what parts it consists");
+    throw new DamagedBackup(describe(name), "the header of its manifest is malformed");
   }
 
   @Override
@@ -184,7 +184,7 @@ public final class BucketBackups implements BackupStore {
       referenced = true;
       if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
         referenced = false;
-        throw new IOException(describe(name) + " was written by somebody else meanwhile");
+        throw new IOException(describe(name) + " was created concurrently by another writer");
       }
       // The backup is complete, whether or not this succeeds.
       BlockingStore.cleanUp(() -> {

@@ -49,11 +49,11 @@ public final class RestoredRoot {
   }
 
   private String taken() {
-    return "there is a group "
+    return "group "
         + name
-        + " already, its root is "
+        + " already exists at "
         + keys.root()
-        + ": choose another bucket, quorate.s3.prefix or group";
+        + "; choose another bucket, quorate.s3.prefix or group";
   }
 
   /**

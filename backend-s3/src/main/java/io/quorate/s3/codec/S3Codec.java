@@ -40,7 +40,7 @@ public final class S3Codec implements MessageCodec {
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof S3Message s3)) {
-      throw new IllegalArgumentException(message.name() + " is not a message of S3");
+      throw new IllegalArgumentException(message.name() + " is not an S3 backend message");
     }
     S3Head.Builder head = S3Head.newBuilder().setEpoch(s3.epoch());
     List<byte[]> attachments = List.of();
@@ -85,7 +85,7 @@ public final class S3Codec implements MessageCodec {
     try {
       head = S3Head.parseFrom(wire.head());
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedMessage("the head is not a message of S3", e);
+      throw new MalformedMessage("cannot parse the header as an S3 backend message", e);
     }
     long epoch = notNegative(head.getEpoch(), "epoch");
     S3Message message =
@@ -117,10 +117,10 @@ public final class S3Codec implements MessageCodec {
           case PING -> new Ping(epoch);
           case PONG -> new Pong(epoch, head.getPong().getHeard());
           case KIND_NOT_SET ->
-              throw new MalformedMessage("the kind of message is unknown to this release");
+              throw new MalformedMessage("the message type is unknown to this release");
         };
     if (!(message instanceof Push) && !wire.attachments().isEmpty()) {
-      throw new MalformedMessage(message.name() + " has attachments");
+      throw new MalformedMessage(message.name() + " has unexpected attachments");
     }
     return message;
   }
@@ -128,11 +128,12 @@ public final class S3Codec implements MessageCodec {
   private static Push push(long epoch, PushHead head, List<byte[]> attachments)
       throws MalformedMessage {
     if (attachments.size() != 1) {
-      throw new MalformedMessage("a push of " + attachments.size() + " entries instead of one");
+      throw new MalformedMessage("Push has " + attachments.size() + " entries, expected 1");
     }
     Entry entry = WireValues.entry(attachments.get(0));
     if (entry.epoch() > epoch) {
-      throw new MalformedMessage(entry + " pushed in epoch " + epoch);
+      throw new MalformedMessage(
+          entry + " was pushed in epoch " + epoch + ", which is earlier than its own epoch");
     }
     return new Push(epoch, notNegative(head.getRootVersion(), "version"), entry);
   }
@@ -141,7 +142,7 @@ public final class S3Codec implements MessageCodec {
     try {
       return NodeId.of(name);
     } catch (IllegalArgumentException e) {
-      throw new MalformedMessage("a node has no proper name", e);
+      throw new MalformedMessage("invalid node id", e);
     }
   }
 }

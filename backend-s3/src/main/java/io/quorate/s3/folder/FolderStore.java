@@ -68,7 +68,7 @@ public final class FolderStore implements ObjectStore {
       return new FolderStore(real, new ObjectFiles(real), FolderLocks.open(real));
     } catch (IOException e) {
       throw new IOException(
-          "the folder %s cannot hold objects (%s): name one that this process may write to"
+          "cannot store objects in %s (%s); choose a writable directory"
               .formatted(folder, ObjectFiles.reason(e)),
           e);
     }
@@ -101,23 +101,23 @@ public final class FolderStore implements ObjectStore {
       List<String> names = KeyPaths.names(request.key());
       if (!KeyPaths.fits(names)) {
         return new ObjectResult.Refused(
-            "the key %s has a part that is too long for a file name: use a shorter prefix"
+            "key %s has a segment that is too long for a file name; use a shorter prefix"
                 .formatted(request.key()));
       }
       return locks.with(request.key(), lock -> execute(request, names, lock));
     } catch (ObjectFiles.SyncFailed e) {
       broken =
-          "the disk under %s failed to sync (%s): check the disk, then start again"
+          "fsync failed in %s (%s); check the disk, then restart"
               .formatted(folder, ObjectFiles.reason(e));
       return new ObjectResult.Unclear(broken);
     } catch (AccessDeniedException e) {
       return new ObjectResult.Refused(
-          "%s may not be read or written: give this process the right to"
+          "permission denied for %s; give this process read and write access"
               .formatted(ObjectFiles.reason(e)));
     } catch (IOException | RuntimeException e) {
       if (ObjectFiles.isFull(e)) {
         return new ObjectResult.Refused(
-            "the disk of %s is full: free some space there".formatted(folder), true);
+            "the disk of %s is full; free some space".formatted(folder), true);
       }
       return new ObjectResult.Unclear("%s: %s".formatted(folder, ObjectFiles.reason(e)));
     }
@@ -145,7 +145,8 @@ public final class FolderStore implements ObjectStore {
         files.delete(names);
         yield new ObjectResult.Deleted();
       }
-      case ObjectRequest.List list -> throw new IllegalStateException("a list has no key");
+      case ObjectRequest.List list ->
+          throw new IllegalStateException("a LIST request cannot be executed under a key lock");
     };
   }
 

@@ -218,7 +218,7 @@ public final class ObjectFiles {
   private static Path parent(Path path) {
     Path parent = path.getParent();
     if (parent == null) {
-      throw new IllegalArgumentException(path + " is in no folder");
+      throw new IllegalArgumentException(path + " has no parent directory");
     }
     return parent;
   }

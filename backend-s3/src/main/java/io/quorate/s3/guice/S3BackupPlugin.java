@@ -28,7 +28,7 @@ public final class S3BackupPlugin implements BackupPlugin {
     String prefix = slash < 0 ? "" : address.substring(slash + 1);
     if (!StorePlace.isBucket(bucket)) {
       throw new IllegalArgumentException(
-          "\"" + bucket + "\" cannot be the name of a bucket: write s3://bucket/prefix");
+          "\"" + bucket + "\" is not a valid bucket name; use the form s3://bucket/prefix");
     }
     BucketAccess access = StorePlace.access(section, bucket);
     return () -> {

@@ -97,7 +97,7 @@ final class LogWalk {
       ChainHash reached = last;
       if (reached != null && !reached.equals(segment.parent())) {
         findings.damage(
-            "%s: %s does not continue H(%s) = %s of the log before it"
+            "%s: %s does not link to the preceding slot %s, whose hash is %s"
                 .formatted(keys.root(), segment, slot - 1, reached));
       }
       last = segment.parent();
@@ -127,7 +127,7 @@ final class LogWalk {
       if (segment.open()) {
         return false;
       }
-      findings.damage("object " + key + " is missing: slot " + slot + " is part of the log");
+      findings.damage("object " + key + " is missing, but slot " + slot + " is part of the log");
       last = null;
       return true;
     }
@@ -151,13 +151,13 @@ final class LogWalk {
   private boolean atSeal(Segment segment, String key, StoredObject.Seal seal) {
     if (segment.open()) {
       findings.note(
-          "epoch %s is sealed at slot %s, and nobody has taken over yet"
+          "epoch %s is sealed at slot %s, and no replica has taken over yet"
               .formatted(segment.epoch(), seal.slot()));
       count(seal.timeNanos());
       return false;
     }
     findings.damage(
-        "object %s is a seal, but the root counts on entries up to slot %s of epoch %s"
+        "object %s is a seal, but the root expects entries up to slot %s of epoch %s"
             .formatted(key, segment.end() - 1, segment.epoch()));
     last = null;
     return true;
@@ -170,14 +170,14 @@ final class LogWalk {
     ChainHash before = last;
     if (before != null && !before.equals(entry.parentHash())) {
       findings.damage(
-          "object %s does not link: it follows %s, the slot before has %s"
+          "object %s does not link to the previous slot: its parent hash is %s, expected %s"
               .formatted(key, entry.parentHash(), before));
     }
     last = entry.hash();
     for (SnapshotPlace place : places()) {
       if (place.slot() == entry.slot() && !place.hash().equals(entry.hash())) {
         findings.damage(
-            "snapshot %s ends with H = %s, but object %s has %s"
+            "snapshot %s ends with hash %s, but object %s has hash %s"
                 .formatted(place.folder(), place.hash(), key, entry.hash()));
       }
     }
@@ -194,7 +194,7 @@ final class LogWalk {
     byte[] object = reader.get(key);
     if (object == null) {
       findings.damage(
-          "object %s is missing: it is the seal that ends epoch %s, which is kept for ever"
+          "object %s is missing: it is the seal that ends epoch %s and must never be deleted"
               .formatted(key, sealed.epoch()));
       return;
     }
@@ -203,7 +203,8 @@ final class LogWalk {
           instanceof StoredObject.Seal seal) {
         count(seal.timeNanos());
       } else {
-        findings.damage("object " + key + " is an entry, where the root says the epoch ended");
+        findings.damage(
+            "object " + key + " is an entry, but the root expects the seal that ends its epoch");
       }
     } catch (CorruptObject e) {
       findings.damage(String.valueOf(e.getMessage()));
@@ -227,7 +228,7 @@ final class LogWalk {
       Sealed sealed = root.endOf(at.epoch());
       if (at.epoch() > root.epoch()) {
         findings.damage(
-            "object %s is of epoch %s, but the root only of epoch %s: the root went back"
+            "object %s has epoch %s, but the root has epoch %s: the root was rolled back"
                 .formatted(item.key(), at.epoch(), root.epoch()));
       } else if (at.epoch() == root.epoch()) {
         if (at.slot() > end) {
@@ -242,10 +243,12 @@ final class LogWalk {
       }
     }
     findings.fact("seals", root.history().size());
-    findings.note(orphans, "orphans: objects behind the seals of their epochs, in no log");
-    findings.note(leftovers, "objects below the watermark that a sweep will delete");
-    findings.note(forgotten, "objects of epochs that the root does not name any more");
-    findings.note(strangers, "keys below " + keys.log() + " that are not of the log");
+    findings.note(
+        orphans,
+        "orphans: objects written after their epoch's seal, which are not part of the log");
+    findings.note(leftovers, "objects below the truncation watermark, waiting to be deleted");
+    findings.note(forgotten, "objects from epochs that are no longer in the root's history");
+    findings.note(strangers, "unrecognized keys under " + keys.log());
     judgeHole(behind);
   }
 
@@ -258,20 +261,21 @@ final class LogWalk {
     String key = keys.slot(root.epoch(), end);
     if (snapshot != null && snapshot.slot() >= end && end >= root.truncateSlot()) {
       findings.damage(
-          "object %s is missing: a snapshot includes slot %s".formatted(key, snapshot.slot()));
+          "object %s is missing, but a snapshot covers the log up to slot %s"
+              .formatted(key, snapshot.slot()));
       return;
     }
     for (long slot : behind) {
       if (slot >= end + IN_FLIGHT_MAX && isEntry(slot)) {
         findings.damage(
-            "object %s is missing: slot %s was written only after it was durable"
+            "object %s is missing, but it must have been durable before slot %s was written"
                 .formatted(key, slot));
         return;
       }
     }
     findings.note(
         behind.size(),
-        "objects behind slot " + end + ", where the log ends: on their way, or orphans");
+        "objects after slot " + end + ", where the log ends (in-flight writes or orphans)");
   }
 
   private boolean isEntry(long slot) throws IOException {

@@ -123,10 +123,10 @@ public final class PrefixInspector {
     int others = reader.list(keys.log()).size() + reader.list(keys.snapshots()).size();
     if (others > 0) {
       findings.damage(
-          "object %s is missing, and there are %s other objects of the group"
+          "object %s is missing, but the group has %s other objects"
               .formatted(keys.root(), others));
     } else {
-      findings.note("nothing is below " + keys.prefix() + ": no replica has ever led this group");
+      findings.note("no objects under " + keys.prefix() + ": the group has not been created");
     }
   }
 

@@ -58,7 +58,7 @@ public record PrefixReport(
       if (damage.size() < DAMAGE_MAX) {
         damage.add(sentence);
       } else if (damage.size() == DAMAGE_MAX) {
-        damage.add("and more");
+        damage.add("further errors omitted");
       }
     }
 

@@ -41,8 +41,7 @@ final class SnapshotCheck {
               && (at.belongsTo(root.snapshot()) || at.belongsTo(root.previousSnapshot()));
       unreferenced += named ? 0 : 1;
     }
-    findings.note(
-        unreferenced, "objects of snapshots that the root does not name: under way, or given up");
+    findings.note(unreferenced, "unreferenced snapshot objects (uploads in progress or abandoned)");
   }
 
   private void check(String name, @Nullable SnapshotPlace place) throws IOException {
@@ -79,14 +78,14 @@ final class SnapshotCheck {
     if (size != place.sizeBytes()
         || !MessageDigest.isEqual(sum.digest(), manifest.snapshot().sha256())) {
       throw new CorruptObject(
-          key, "its parts have " + size + " bytes, which do not match its size or its SHA-256");
+          key, "the parts (" + size + " bytes) do not match the size or SHA-256 in the manifest");
     }
   }
 
   private byte[] present(String key) throws IOException, CorruptObject {
     byte[] object = reader.get(key);
     if (object == null) {
-      throw new CorruptObject(key, "it is missing, and the root names its snapshot");
+      throw new CorruptObject(key, "it is missing, but the root references its snapshot");
     }
     return object;
   }

@@ -81,7 +81,7 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
 
   /** Returns the encoded object: this envelope followed by the body. */
   public byte[] wrap(byte[] body) {
-    Check.that(slot >= 0 && epoch >= 0, "slot %s, epoch %s", slot, epoch);
+    Check.that(slot >= 0 && epoch >= 0, "negative slot or epoch: slot %s, epoch %s", slot, epoch);
     ByteWriter out = new ByteWriter(BYTES + body.length);
     out.putInt(MAGIC).putByte(FORMAT).putByte(kind.number).putByte(0).putByte(0);
     out.putUuid(group).putLong(epoch).putLong(slot).putUuid(writer).putInt(part);
@@ -97,33 +97,37 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
   public static Envelope of(String key, byte[] object) throws CorruptObject {
     if (object.length < BYTES) {
       throw new CorruptObject(
-          key, "it has " + object.length + " bytes, which is less than an envelope");
+          key, "only " + object.length + " bytes, too short for an object header");
     }
     if (Bytes.getInt(object, 0) != MAGIC) {
-      throw new CorruptObject(key, "it does not begin like an object of Quorate");
+      throw new CorruptObject(key, "not a Quorate object (wrong magic number)");
     }
     if (Bytes.getInt(object, HEADER_CRC_AT) != Checksums.crc32c(object, 0, HEADER_CRC_AT)) {
-      throw new CorruptObject(key, "the checksum of its envelope does not match");
+      throw new CorruptObject(key, "header checksum mismatch");
     }
     if (object[FORMAT_AT] != FORMAT) {
       throw new CorruptObject(
-          key, "its format is " + object[FORMAT_AT] + ", this release reads " + FORMAT);
+          key,
+          "unsupported format version "
+              + object[FORMAT_AT]
+              + "; this release reads version "
+              + FORMAT);
     }
     Kind kind = Kind.ofNumber(object[KIND_AT]);
     if (kind == null) {
-      throw new CorruptObject(key, "its kind is " + object[KIND_AT] + ", which is unknown");
+      throw new CorruptObject(key, "unknown object type " + object[KIND_AT]);
     }
     int body = object.length - BYTES;
     if (Bytes.getInt(object, BODY_LENGTH_AT) != body) {
       throw new CorruptObject(
           key,
-          "its body has "
+          "the body has "
               + body
-              + " bytes, its envelope says "
+              + " bytes, but the header specifies "
               + Bytes.getInt(object, BODY_LENGTH_AT));
     }
     if (Bytes.getInt(object, BODY_CRC_AT) != Checksums.crc32c(object, BYTES, body)) {
-      throw new CorruptObject(key, "the checksum of its body does not match");
+      throw new CorruptObject(key, "body checksum mismatch");
     }
     var in = reader(key, object, GROUP_AT);
     UUID group = in.getUuid();
@@ -145,7 +149,7 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
    */
   void expect(String key, UUID group, long epoch, long slot, int part) throws CorruptObject {
     if (!this.group.equals(group)) {
-      throw new CorruptObject(key, "it is of group " + this.group + ", not of " + group);
+      throw new CorruptObject(key, "it belongs to group " + this.group + ", expected " + group);
     }
     if (this.epoch != epoch || this.slot != slot || this.part != part) {
       throw new CorruptObject(
@@ -169,8 +173,8 @@ public record Envelope(Kind kind, UUID group, long epoch, long slot, int part, U
     var errors =
         new ByteReader.Errors<>(
             reason -> new CorruptObject(key, reason),
-            "it ends in the middle of a field",
-            count -> "it has " + count + " bytes too many");
+            "truncated in the middle of a field",
+            count -> count + " unexpected trailing bytes");
     var in = new ByteReader<>(object, errors);
     in.skip(offset);
     return in;

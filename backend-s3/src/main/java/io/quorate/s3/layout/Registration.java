@@ -34,12 +34,12 @@ public record Registration(NodeId node, String address, UUID incarnation, boolea
     Envelope envelope = Envelope.of(key, object);
     envelope.expect(key, group, 0, 0, 0);
     if (envelope.kind() != Envelope.Kind.NODE) {
-      throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a registration");
+      throw new CorruptObject(key, "expected a registration, found " + envelope.kind());
     }
     var fields = Envelope.fields(key, object);
     String name = fields.getText();
     if (!name.equals(node.value())) {
-      throw new CorruptObject(key, "it is the registration of " + name);
+      throw new CorruptObject(key, "the registration belongs to another node, " + name);
     }
     return new Registration(node, fields.getText(), envelope.writer(), fields.getFlag());
   }

@@ -86,40 +86,61 @@ public record Root(
     history = List.copyOf(history);
     String fault = fault(epoch, segments, history);
     if (fault == null && (version < 1 || truncateSlot < 1 || leaseMillis < 0)) {
-      fault = "version " + version + ", watermark " + truncateSlot + ", lease " + leaseMillis;
+      fault =
+          "value out of range: version "
+              + version
+              + ", watermark "
+              + truncateSlot
+              + ", lease "
+              + leaseMillis
+              + " ms";
     }
     if (fault == null && snapshot != null && truncateSlot > snapshot.slot() + 1) {
-      fault = "watermark " + truncateSlot + " above snapshot of slot " + snapshot.slot();
+      fault = "watermark " + truncateSlot + " is beyond the snapshot at slot " + snapshot.slot();
     }
     if (fault == null && snapshot == null && (truncateSlot != 1 || previousSnapshot != null)) {
-      fault = "watermark " + truncateSlot + " or an older snapshot without a snapshot";
+      fault =
+          "watermark "
+              + truncateSlot
+              + " or a previous snapshot is set, but there is no current snapshot";
     }
     if (fault != null) {
-      throw new IllegalArgumentException("root of " + name + ": " + fault);
+      throw new IllegalArgumentException("invalid root of group " + name + ": " + fault);
     }
   }
 
   private static @Nullable String fault(long epoch, List<Segment> segments, List<Sealed> history) {
     if (segments.isEmpty() || history.size() > HISTORY_MAX) {
-      return segments.size() + " segments, " + history.size() + " ended epochs";
+      return "no segments or too much history: "
+          + segments.size()
+          + " segments, "
+          + history.size()
+          + " ended epochs";
     }
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
       boolean last = i == segments.size() - 1;
       if (segment.open() != last || (last && segment.epoch() != epoch)) {
-        return segment + " at place " + i + " of " + segments.size() + " in epoch " + epoch;
+        return "unexpected "
+            + segment
+            + " at position "
+            + i
+            + " of "
+            + segments.size()
+            + " in epoch "
+            + epoch;
       }
       if (!last) {
         Segment next = segments.get(i + 1);
         if (next.epoch() <= segment.epoch() || next.start() != segment.end()) {
-          return next + " after " + segment;
+          return next + " is not contiguous with " + segment;
         }
       }
     }
     for (int i = 0; i < history.size(); i++) {
       long below = i + 1 < history.size() ? history.get(i + 1).epoch() : epoch;
       if (history.get(i).epoch() >= below) {
-        return history.get(i) + " before epoch " + below;
+        return "history is out of order: " + history.get(i) + " precedes epoch " + below;
       }
     }
     return null;
@@ -216,7 +237,11 @@ public record Root(
       long otherLeaseMillis,
       long floorNanos) {
     Segment ending = open();
-    Check.that(end >= ending.start(), "from %s it cannot end at %s", ending.start(), end);
+    Check.that(
+        end >= ending.start(),
+        "a segment that starts at slot %s cannot end at slot %s",
+        ending.start(),
+        end);
     List<Segment> chain = new ArrayList<>(segments);
     chain.remove(chain.size() - 1);
     if (end > ending.start()) {
@@ -255,7 +280,11 @@ public record Root(
     long watermark = truncateSlot;
     if (before != null) {
       long slot = place.slot();
-      Check.that(slot > before.slot(), "%s does not follow %s", slot, before.slot());
+      Check.that(
+          slot > before.slot(),
+          "snapshot slot %s is not after the previous snapshot slot %s",
+          slot,
+          before.slot());
       watermark = Math.max(watermark, Math.min(before.slot(), place.slot() - retainSlots) + 1);
     }
     List<Segment> chain = new ArrayList<>();

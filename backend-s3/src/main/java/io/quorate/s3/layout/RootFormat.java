@@ -49,13 +49,13 @@ final class RootFormat {
   static Root decode(String key, GroupId name, byte[] object) throws CorruptObject {
     Envelope envelope = Envelope.of(key, object);
     if (envelope.kind() != Envelope.Kind.ROOT) {
-      throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a root");
+      throw new CorruptObject(key, "expected a root, found " + envelope.kind());
     }
     var fields = Envelope.fields(key, object);
     try {
       GroupId found = GroupId.of(fields.getText());
       if (!found.equals(name)) {
-        throw new CorruptObject(key, "it is the root of group " + found + ", not of " + name);
+        throw new CorruptObject(key, "the root belongs to group " + found + ", expected " + name);
       }
       return fields(key, found, envelope, fields);
     } catch (IllegalArgumentException e) {
@@ -86,7 +86,7 @@ final class RootFormat {
     fields.end();
     Root.State state = Root.State.ofNumber(number);
     if (state == null) {
-      throw new CorruptObject(key, "its state is " + number + ", which is unknown");
+      throw new CorruptObject(key, "unknown group state " + number);
     }
     return new Root(
         name,

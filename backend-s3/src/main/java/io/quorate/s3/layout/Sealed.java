@@ -14,7 +14,8 @@ public record Sealed(long epoch, long end, ChainHash hash) {
   /** Rejects values that the protocol cannot produce. */
   public Sealed {
     if (epoch < 1 || end < 1) {
-      throw new IllegalArgumentException("epoch " + epoch + " sealed at " + end);
+      throw new IllegalArgumentException(
+          "epoch and end slot must be positive, were " + epoch + " and " + end);
     }
   }
 }

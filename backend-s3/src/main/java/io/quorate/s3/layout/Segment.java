@@ -19,7 +19,7 @@ public record Segment(long epoch, long start, long end, ChainHash parent) {
   public Segment {
     if (epoch < 1 || start < 1 || (end != OPEN && end < start)) {
       throw new IllegalArgumentException(
-          "segment of epoch " + epoch + " from slot " + start + " to " + end);
+          "invalid segment: epoch " + epoch + ", start slot " + start + ", end slot " + end);
     }
   }
 

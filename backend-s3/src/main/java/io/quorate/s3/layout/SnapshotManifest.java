@@ -19,7 +19,11 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   public SnapshotManifest {
     if (partBytes < 1 || snapshot.sha256().length != SHA256_BYTES) {
       throw new IllegalArgumentException(
-          "parts of " + partBytes + " bytes, a sum of " + snapshot.sha256().length + " bytes");
+          "invalid manifest: part size "
+              + partBytes
+              + " bytes, checksum length "
+              + snapshot.sha256().length
+              + " bytes");
     }
   }
 
@@ -64,7 +68,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     Envelope envelope = Envelope.of(key, object);
     envelope.expect(key, group, place.epoch(), place.slot(), 0);
     if (envelope.kind() != Envelope.Kind.MANIFEST) {
-      throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a manifest");
+      throw new CorruptObject(key, "expected a manifest, found " + envelope.kind());
     }
     var fields = Envelope.fields(key, object);
     String id = fields.getText();
@@ -79,13 +83,13 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     if (!hash.equals(place.hash()) || sizeBytes != place.sizeBytes()) {
       throw new CorruptObject(
           key,
-          "it describes "
+          "the manifest has size "
               + sizeBytes
-              + " bytes with H "
+              + " and hash "
               + hash
-              + ", the root says "
+              + ", but the root expects size "
               + place.sizeBytes()
-              + " bytes with H "
+              + " and hash "
               + place.hash());
     }
     try {

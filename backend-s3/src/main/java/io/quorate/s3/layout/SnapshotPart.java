@@ -25,7 +25,7 @@ public final class SnapshotPart {
     Envelope envelope = Envelope.of(key, object);
     envelope.expect(key, group, place.epoch(), place.slot(), part);
     if (envelope.kind() != Envelope.Kind.PART) {
-      throw new CorruptObject(key, "it is a " + envelope.kind() + ", not a part of a snapshot");
+      throw new CorruptObject(key, "expected a snapshot part, found " + envelope.kind());
     }
     return Envelope.body(object);
   }

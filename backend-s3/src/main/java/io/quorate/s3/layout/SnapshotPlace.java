@@ -21,7 +21,13 @@ public record SnapshotPlace(
   public SnapshotPlace {
     if (slot < 1 || epoch < 1 || lastIndex < 0 || sizeBytes < 0) {
       throw new IllegalArgumentException(
-          "snapshot of slot " + slot + ", epoch " + epoch + ", " + sizeBytes + " bytes");
+          "invalid snapshot location: slot "
+              + slot
+              + ", epoch "
+              + epoch
+              + ", "
+              + sizeBytes
+              + " bytes");
     }
   }
 

@@ -107,7 +107,7 @@ public sealed interface StoredObject {
       case DATA -> data(key, envelope, object);
       case SEAL -> seal(key, envelope, object);
       case ROOT, MANIFEST, PART, NODE ->
-          throw new CorruptObject(key, "it is a " + envelope.kind() + ", not an entry or a seal");
+          throw new CorruptObject(key, "expected an entry or a seal, found " + envelope.kind());
     };
   }
 
@@ -117,7 +117,8 @@ public sealed interface StoredObject {
       entry.verifyBody();
       entry.verifyHashes();
       if (entry.epoch() != envelope.epoch() || entry.slot() != envelope.slot()) {
-        throw new CorruptObject(key, "it holds " + entry);
+        throw new CorruptObject(
+            key, entry + " does not match the epoch and slot in the object header");
       }
       return new Data(entry, envelope.writer());
     } catch (CorruptEntry e) {
@@ -133,7 +134,7 @@ public sealed interface StoredObject {
     fields.end();
     Reason reason = Reason.ofNumber(number);
     if (reason == null) {
-      throw new CorruptObject(key, "its reason is " + number + ", which is unknown");
+      throw new CorruptObject(key, "unknown seal reason " + number);
     }
     return new Seal(
         envelope.epoch(), envelope.slot(), envelope.writer(), rootVersion, reason, timeNanos);

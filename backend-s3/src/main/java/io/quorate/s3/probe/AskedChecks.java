@@ -40,16 +40,20 @@ final class AskedChecks {
   String readAfterWrite() throws Broken, NoAnswer {
     // Read the keys before they exist, to detect negative caching.
     for (int turn = 0; turn < TURNS; turn++) {
-      require(calls.clear(new Get(readKey(turn), null)) instanceof Absent, "a new key was found");
+      require(
+          calls.clear(new Get(readKey(turn), null)) instanceof Absent,
+          "a key that was never written already exists");
     }
     writeAndRead("first", "after its first write");
-    writeAndRead("second, which is longer", "after it was written over");
+    writeAndRead("second, which is longer", "after it was overwritten");
     calls.settled(onEach(turn -> new Delete(readKey(turn))));
     for (int turn = 0; turn < TURNS; turn++) {
       ObjectResult gone = calls.clear(new Get(readKey(turn), null));
-      require(gone instanceof Absent, "a deleted object read as " + ProbeCalls.describe(gone));
+      require(
+          gone instanceof Absent,
+          "reading a deleted object returned: " + ProbeCalls.describe(gone));
     }
-    return "%s keys written, written over and deleted".formatted(TURNS);
+    return "%s keys written, overwritten and deleted".formatted(TURNS);
   }
 
   private void writeAndRead(String text, String when) throws Broken, NoAnswer {
@@ -73,13 +77,13 @@ final class AskedChecks {
     new Random(1).nextBytes(bytes);
     String key = calls.key("large");
     calls.settled(new Put(key, bytes));
-    requireBytes(key, bytes, "of %s MiB".formatted(ProbeCalls.LARGE_BYTES >> 20));
+    requireBytes(key, bytes, "after a write of %s MiB".formatted(ProbeCalls.LARGE_BYTES >> 20));
     return "%s MiB written and read".formatted(ProbeCalls.LARGE_BYTES >> 20);
   }
 
   private void requireBytes(String key, byte[] bytes, String when) throws Broken, NoAnswer {
     Found found = calls.read(key);
-    require(Arrays.equals(found.bytes(), bytes), "an object had other bytes " + when);
+    require(Arrays.equals(found.bytes(), bytes), "an object had the wrong content " + when);
   }
 
   String createOnly() throws Broken, NoAnswer {
@@ -94,10 +98,10 @@ final class AskedChecks {
     for (int i = 0; i < keys.size(); i++) {
       require(
           again.get(i) instanceof PreconditionFailed,
-          "a create over an object was answered: " + ProbeCalls.describe(again.get(i)));
+          "creating an existing object returned: " + ProbeCalls.describe(again.get(i)));
       requireBytes(keys.get(i), first, "after a second create");
     }
-    return "a second create answers 412";
+    return "a second create returns 412";
   }
 
   String compareAndSet() throws Broken, NoAnswer {
@@ -116,20 +120,22 @@ final class AskedChecks {
                 new Delete(gone)));
     require(
         results.get(0) instanceof Stored,
-        "a replacement with the present ETag was answered: %s; some servers want it in quotes, some without: turn the setting quoted-etags"
+        ("a replace with the current ETag returned: %s; try toggling quoted-etags, "
+                + "because servers differ in whether ETags must be quoted")
             .formatted(ProbeCalls.describe(results.get(0))));
     requireBytes(right, two, "after it was replaced");
     require(
         results.get(1) instanceof PreconditionFailed,
-        "a replacement with a wrong ETag was answered: " + ProbeCalls.describe(results.get(1)));
-    requireBytes(wrong, one, "after a replacement with a wrong ETag");
+        "a replace with a wrong ETag returned: " + ProbeCalls.describe(results.get(1)));
+    requireBytes(wrong, one, "after a replace with a wrong ETag");
     ObjectResult onNothing = calls.settled(new Replace(gone, two, etag));
     require(
         onNothing instanceof Absent || onNothing instanceof PreconditionFailed,
-        "a replacement of nothing was answered: " + ProbeCalls.describe(onNothing));
+        "replacing a missing object returned: " + ProbeCalls.describe(onNothing));
     require(
-        calls.clear(new Get(gone, null)) instanceof Absent, "a replacement of nothing was written");
-    return "a wrong ETag answers 412, an absent object "
+        calls.clear(new Get(gone, null)) instanceof Absent,
+        "replacing a missing object created it");
+    return "a wrong ETag returns 412, a missing object "
         + (onNothing instanceof Absent ? "404" : "412");
   }
 
@@ -143,10 +149,11 @@ final class AskedChecks {
       String etag = calls.read(name).etag();
       require(
           written instanceof Stored stored && stored.etag().equals(etag),
-          "a reader got the ETag %s, the writer: %s".formatted(etag, ProbeCalls.describe(written)));
-      require(etags.add(etag), "other bytes have the same ETag " + etag);
+          "a read returned ETag %s, which does not match the write's result: %s"
+              .formatted(etag, ProbeCalls.describe(written)));
+      require(etags.add(etag), "different contents have the same ETag " + etag);
     }
-    return "%s contents, as many ETags".formatted(TURNS);
+    return "%s contents have distinct ETags".formatted(TURNS);
   }
 
   String conditionalRead() throws Broken, NoAnswer {
@@ -156,13 +163,13 @@ final class AskedChecks {
     ObjectResult same = calls.clear(new Get(key, etag));
     require(
         same instanceof Unchanged,
-        "a read with the present ETag was answered: " + ProbeCalls.describe(same));
+        "a read with the current ETag returned: " + ProbeCalls.describe(same));
     calls.settled(new Put(key, ProbeCalls.bytes("two")));
     ObjectResult changed = calls.clear(new Get(key, etag));
     require(
         changed instanceof Found,
-        "a read with an old ETag was answered: " + ProbeCalls.describe(changed));
-    return "an unchanged object answers 304";
+        "a read with an old ETag returned: " + ProbeCalls.describe(changed));
+    return "an unchanged object returns 304";
   }
 
   String list() throws Broken, NoAnswer {
@@ -173,8 +180,8 @@ final class AskedChecks {
     boolean found =
         result instanceof Listed listed
             && listed.items().stream().anyMatch(item -> item.key().equals(key));
-    require(found, "a key that is there was not in the list");
-    return "a key is in the list of its prefix";
+    require(found, "an existing key was missing from the listing");
+    return "a new key is listed under its prefix";
   }
 
   private static void require(boolean holds, String otherwise) throws Broken {

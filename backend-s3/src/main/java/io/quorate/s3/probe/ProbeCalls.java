@@ -105,7 +105,7 @@ final class ProbeCalls {
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws NoAnswer {
     if (hasTried && System.nanoTime() - startNanos >= timeMaxNanos) {
       throw new NoAnswer(
-          "the time of the probe was up" + (trouble == null ? "" : "; seen: " + trouble), true);
+          "the probe timed out" + (trouble == null ? "" : "; error: " + trouble), true);
     }
     hasTried = true;
     return submitted(requests);
@@ -219,7 +219,7 @@ final class ProbeCalls {
     if (result instanceof ObjectResult.Found found) {
       return found;
     }
-    throw new Broken("an object that was written read as " + describe(result));
+    throw new Broken("reading an object after writing it returned: " + describe(result));
   }
 
   /** Thrown when the store violates a requirement. */

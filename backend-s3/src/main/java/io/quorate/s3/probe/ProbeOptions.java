@@ -40,7 +40,7 @@ public record ProbeOptions(
   /** Requires at least two writers and one round. */
   public ProbeOptions {
     if (writers < 2 || rounds < 1) {
-      throw new IllegalArgumentException("a race has at least two writers and one round");
+      throw new IllegalArgumentException("a probe needs at least two writers and one round");
     }
   }
 }

@@ -69,7 +69,8 @@ public record ProbeReport(List<Line> lines, List<String> leftBehind) {
             .map(line -> line.requirement().sentence() + " (" + line.detail() + ")")
             .collect(Collectors.joining("; "));
     return Optional.of(
-        "%s would lose acknowledged commands, it breaks: %s. Use a store whose conditional writes"
+        ("%s would lose acknowledged commands. Failed checks: %s. Use a store whose "
+                    + "conditional writes")
                 .formatted(place, found)
             + " are atomic");
   }

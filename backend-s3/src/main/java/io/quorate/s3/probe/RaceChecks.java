@@ -75,12 +75,12 @@ final class RaceChecks {
     String verdict(String race) throws Broken, NoAnswer {
       if (twoWinners > 0 || lost > 0) {
         throw new Broken(
-            ("of %s rounds in which %s writers raced to %s, %s had several winners and in %s the"
-                    + " winner's bytes were lost")
+            ("in %s rounds, %s writers raced to %s: %s rounds had several winners and "
+                    + "%s lost the winner's data")
                 .formatted(rounds, options.writers(), race, twoWinners, lost));
       }
       if (undecided == rounds) {
-        throw new NoAnswer("no writer of %s rounds got a clear answer".formatted(rounds));
+        throw new NoAnswer("no write was confirmed in %s rounds".formatted(rounds));
       }
       return "%s rounds of %s writers".formatted(rounds, options.writers());
     }
@@ -149,7 +149,7 @@ final class RaceChecks {
       }
       tally.rounds++;
     }
-    return "%s rounds of %s readers beside a writer".formatted(tally.rounds, options.writers() / 2);
+    return "%s rounds of %s readers and one writer".formatted(tally.rounds, options.writers() / 2);
   }
 
   /** Creates the objects for a race and returns their keys. */
@@ -168,7 +168,7 @@ final class RaceChecks {
 
   private static void requireWhole(ObjectResult result, Found before, Found after) throws Broken {
     if (result instanceof ObjectResult.Absent) {
-      throw new Broken("an object was absent while it was written over");
+      throw new Broken("an object was missing while it was being overwritten");
     }
     if (!(result instanceof Found found)) {
       return;
@@ -176,10 +176,11 @@ final class RaceChecks {
     boolean old = Arrays.equals(found.bytes(), before.bytes());
     boolean fresh = Arrays.equals(found.bytes(), after.bytes());
     if (!old && !fresh) {
-      throw new Broken("a read beside a write was neither the old nor the new object");
+      throw new Broken("a read during a write returned neither the old nor the new object");
     }
     if (!found.etag().equals((old ? before : after).etag())) {
-      throw new Broken("a read beside a write had the bytes of one object, the ETag of another");
+      throw new Broken(
+          "a read during a write returned the content of one version and the ETag of another");
     }
   }
 

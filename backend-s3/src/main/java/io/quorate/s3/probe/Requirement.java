@@ -5,27 +5,27 @@ package io.quorate.s3.probe;
 /** A property that the backend needs from an object store. */
 public enum Requirement {
   /** A read sees every write and delete that completed before it, and reports missing keys. */
-  READ_AFTER_WRITE("a read sees every write that ended before it", true),
+  READ_AFTER_WRITE("reads see all completed writes", true),
   /** Large bodies pass through any gateways intact and in time. */
-  LARGE_OBJECTS("a large object arrives whole", true),
+  LARGE_OBJECTS("large objects are stored intact", true),
   /** {@code If-None-Match: *} never overwrites an object. */
-  CREATE_ONLY("a create leaves what is there alone", true),
+  CREATE_ONLY("a create never overwrites an object", true),
   /** {@code If-Match} overwrites only an object with the given ETag. */
-  COMPARE_AND_SET("a replacement needs the present ETag", true),
+  COMPARE_AND_SET("a replace requires the current ETag", true),
   /** Different contents have different ETags, and readers see the same ETag as the writer. */
-  ETAGS("an ETag tells one content from another", true),
+  ETAGS("different contents have different ETags", true),
   /** A read with {@code If-None-Match} returns no content if the object is unchanged. */
-  CONDITIONAL_READ("a read is told that nothing changed", true),
+  CONDITIONAL_READ("conditional reads detect unchanged objects", true),
   /** Only one of several concurrent creates succeeds. */
-  ATOMIC_CREATE("of many creates at once one wins", true),
+  ATOMIC_CREATE("only one concurrent create succeeds", true),
   /** Only one of several concurrent replacements succeeds. */
-  ATOMIC_REPLACE("of many replacements at once one wins", true),
+  ATOMIC_REPLACE("only one concurrent replace succeeds", true),
   /** A read concurrent with a write returns the complete old or new object. */
-  WHOLE_READS("a read beside a write is whole", true),
+  WHOLE_READS("reads during a write are never torn", true),
   /**
    * Listings include existing keys. Cleanup and member discovery need this, but safety does not.
    */
-  LIST("a list finds what is there", false);
+  LIST("listings include existing keys", false);
 
   private final String sentence;
   private final boolean vital;

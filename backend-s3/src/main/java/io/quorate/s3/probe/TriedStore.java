@@ -121,8 +121,8 @@ public final class TriedStore implements ObjectStore {
     }
     listener.onDone(
         new ObjectResult.Unclear(
-            "the store is probed before a group is founded in it"
-                + (seen.isEmpty() ? "" : ", in vain so far: " + seen)));
+            "probing the store before creating the group"
+                + (seen.isEmpty() ? "" : "; last result: " + seen)));
   }
 
   private void probeAside() {

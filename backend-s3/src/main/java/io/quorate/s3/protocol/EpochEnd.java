@@ -108,7 +108,7 @@ final class EpochEnd {
   private void end(long end, Now now, Effects out) {
     Check.that(
         end > log.committed().slot() && end <= log.head().slot() + 1,
-        "epoch ends at %s, committed here is %s, the head %s",
+        "epoch end %s is out of range: commit slot %s, last slot %s",
         end,
         log.committed().slot(),
         log.head().slot());
@@ -121,7 +121,7 @@ final class EpochEnd {
           new Refusal(
               RefusalCode.NOT_COMMITTED,
               null,
-              "the epoch of this leader ended before the command was part of the log"));
+              "the leader's epoch ended before the command was committed"));
       log.dropUncommitted();
     }
     found.run(now, out);

@@ -76,16 +76,16 @@ final class Following implements Claim.Candidate {
 
   /** Reads the root at process startup. */
   void start(Now now, Effects out) {
-    state.become(Phase.COLD, 0, null, "reads the root", out);
+    state.become(Phase.COLD, 0, null, "reading the root", out);
     reader.ask((sentNanos, then, effects) -> onFirstRoot(then, effects), now, out);
   }
 
   private void onFirstRoot(Now now, Effects out) {
     if (view.root() != null) {
-      settle("found the group", now, out);
+      settle("found an existing group", now, out);
       return;
     }
-    state.become(Phase.BOOTSTRAP, 0, null, "no root: founds the group", out);
+    state.become(Phase.BOOTSTRAP, 0, null, "no root found, creating the group", out);
     new Founding(store, this::onFounded, now).send(now, out);
   }
 
@@ -95,7 +95,7 @@ final class Following implements Claim.Candidate {
     if (mine && root.version() == 1) {
       win(0, now, out);
     } else {
-      settle("somebody else founded the group", now, out);
+      settle("another replica created the group", now, out);
     }
   }
 
@@ -105,7 +105,7 @@ final class Following implements Claim.Candidate {
     if (root.leader().node().equals(site.self())) {
       // Requests still in flight from that process must be treated as those of another writer.
       // Rule: Take a new epoch at each start.
-      claim("epoch " + root.epoch() + " was owned by this node before", now, out);
+      claim("epoch " + root.epoch() + " was previously led by this node", now, out);
     } else {
       follow(why, now, out);
     }
@@ -126,7 +126,7 @@ final class Following implements Claim.Candidate {
     Root root = view.known();
     if (handover != null) {
       long end = log.committed().slot() + 1;
-      follow("handed leadership over to " + handover.successor(), now, out);
+      follow("transferred leadership to " + handover.successor(), now, out);
       long patience = site.config().timing().failureTimeout().toNanos();
       notice.begin(handover, epoch, end, patience, now);
     } else if (root.epoch() > epoch) {
@@ -138,7 +138,7 @@ final class Following implements Claim.Candidate {
           site.jitterNanos(site.config().timing().rankStagger().toNanos()),
           now,
           (then, more) ->
-              claim("epoch " + epoch + " is sealed and nobody has taken over", then, more));
+              claim("epoch " + epoch + " is sealed and no replica has taken over", then, more));
     }
   }
 
@@ -183,7 +183,7 @@ final class Following implements Claim.Candidate {
 
   private void suspectMissing(Now now, Effects out) {
     if (contact.isMissing()) {
-      suspect("the connection to the leader broke, and it is not heard", now, out);
+      suspect("lost the connection to the leader and received no heartbeat", now, out);
     }
   }
 
@@ -223,7 +223,7 @@ final class Following implements Claim.Candidate {
             return;
           }
           if (view.known().epoch() != epoch) {
-            settle("epoch " + view.known().epoch() + " has begun", then, effects);
+            settle("epoch " + view.known().epoch() + " has started", then, effects);
             return;
           }
           claim = new Claim(store, log, this);
@@ -249,7 +249,9 @@ final class Following implements Claim.Candidate {
     intake.stop();
     reads.refuseAll(Refusal.notLeader(null), out);
     notice.end(
-        Refusal.of(RefusalCode.NOT_READY, "the successor did not take over, this replica did"),
+        Refusal.of(
+            RefusalCode.NOT_READY,
+            "leadership transfer failed: this replica became the leader again"),
         out);
     roles.onWon(leaseMillis, now, out);
   }
@@ -277,7 +279,7 @@ final class Following implements Claim.Candidate {
       return; // the callback of the pending root read handles it
     }
     if (root.epoch() > state.epoch()) {
-      settle("epoch " + root.epoch() + " belongs to " + root.leader().node(), now, out);
+      settle("epoch " + root.epoch() + " is led by " + root.leader().node(), now, out);
     }
   }
 
@@ -302,8 +304,8 @@ final class Following implements Claim.Candidate {
       return;
     }
     moveOn();
-    state.enter(Phase.FOLLOWER, "the log grows, though the leader is not heard");
-    out.trace(new Trace.Noted("s3 no take-over", state.reason()));
+    state.enter(Phase.FOLLOWER, "no heartbeat from the leader, but the log is growing");
+    out.trace(new Trace.Noted("s3 no takeover", state.reason()));
     if (contact.isMissing()) {
       // That may have been the leader's last write. Check again soon: a live leader keeps writing.
       long soon = site.config().timing().heartbeatInterval().toNanos() / 5;
@@ -342,7 +344,7 @@ final class Following implements Claim.Candidate {
       }
       case S3Message.Pong pong -> {
         if (pong.heard() && pong.epoch() == epoch) {
-          trust(from + " hears the leader", now);
+          trust(from + " is still in contact with the leader", now);
         }
       }
       case S3Message.ReadIndexReply reply -> reads.onReply(from, reply, now, out);
@@ -352,7 +354,7 @@ final class Following implements Claim.Candidate {
   }
 
   private static void ignore(NodeId from, S3Message message, Effects out) {
-    out.trace(new Trace.Ignored(from, message.name(), "this replica owns no epoch"));
+    out.trace(new Trace.Ignored(from, message.name(), "this replica is not the leader"));
   }
 
   private void askRoot(Now now, Effects out) {
@@ -369,7 +371,7 @@ final class Following implements Claim.Candidate {
 
   private void onPush(NodeId from, S3Message.Push push, Now now, Effects out) {
     if (isLeader(from, push.epoch())) {
-      hear("the leader was heard", now);
+      hear("received a message from the leader", now);
     }
     if (intake.take(from, push, now, out)) {
       if (credit.take(push.entry().sizeBytes())) {
@@ -388,7 +390,7 @@ final class Following implements Claim.Candidate {
     if (!isLeader(from, beat.epoch())) {
       return;
     }
-    hear("the leader was heard", now);
+    hear("received a message from the leader", now);
     registry.compare(beat.members(), now, out);
     intake.onHeartbeat(beat.committed(), now, out);
   }
@@ -397,9 +399,9 @@ final class Following implements Claim.Candidate {
     if (!isLeader(from, order.epoch())) {
       return;
     }
-    hear("the leader hands over", now);
+    hear("the leader is transferring leadership", now);
     if (order.successor().equals(site.self()) && state.phase() == Phase.FOLLOWER) {
-      claim(from + " hands leadership over", now, out);
+      claim("leadership transfer from " + from, now, out);
     }
   }
 
@@ -442,7 +444,7 @@ final class Following implements Claim.Candidate {
   private void watch(Now now, Effects out) {
     long left = contact.leftNanos(view.known(), now);
     if (left <= 0) {
-      suspect("the leader was not heard for the failure timeout", now, out);
+      suspect("no heartbeat from the leader within the failure timeout", now, out);
     } else if (left < site.config().timing().heartbeatInterval().toNanos()) {
       later(left, now, this::watch);
     }

@@ -80,7 +80,7 @@ final class Leadership implements Pipeline.Leader {
     Check.that(
         root.leader().incarnation().equals(site.incarnation())
             && log.head().slot() + 1 == root.open().start(),
-        "epoch %s of %s is led from elsewhere",
+        "cannot lead epoch %s: its owner %s or its first slot does not match this replica",
         epoch,
         root.leader());
     this.pipeline = new Pipeline(store, epoch, this);
@@ -114,7 +114,8 @@ final class Leadership implements Pipeline.Leader {
       lead(now, out);
       return;
     }
-    state.become(Phase.WAIT_LEASE, epoch, null, "waits until the lease before is over", out);
+    state.become(
+        Phase.WAIT_LEASE, epoch, null, "waiting for the previous leader's lease to expire", out);
     agenda.at(
         now.monotonicNanos() + wait,
         (then, effects) -> {
@@ -136,7 +137,7 @@ final class Leadership implements Pipeline.Leader {
             new byte[0]);
     log.append(takeover);
     pipeline.add(takeover, now, out);
-    state.become(Phase.LEADING, epoch, site.self(), "owns epoch " + epoch, out);
+    state.become(Phase.LEADING, epoch, site.self(), "won epoch " + epoch, out);
     SnapshotRef newest = snapshot;
     if (newest != null) {
       publisher.offer(newest, out);
@@ -248,7 +249,9 @@ final class Leadership implements Pipeline.Leader {
   private void ignore(NodeId from, S3Message message, Effects out) {
     out.trace(
         new Trace.Ignored(
-            from, message.name(), "of epoch " + message.epoch() + ", this one owns " + epoch));
+            from,
+            message.name(),
+            "sent in epoch " + message.epoch() + ", but this replica leads epoch " + epoch));
   }
 
   void onSnapshot(SnapshotRef taken, Effects out) {
@@ -269,9 +272,8 @@ final class Leadership implements Pipeline.Leader {
       case LEADING, DRAINING -> {
         if (transfer.isLate(now)) {
           transfer.fail(
-              Refusal.of(RefusalCode.OVERLOADED, "the commands under way did not end in time"),
-              out);
-          state.enter(Phase.LEADING, "goes on leading, the hand-over was given up");
+              Refusal.of(RefusalCode.OVERLOADED, "timed out waiting for in-flight commands"), out);
+          state.enter(Phase.LEADING, "leadership transfer aborted");
         }
         if (silence.isTooLong(now)) {
           stall(now, out);
@@ -335,7 +337,7 @@ final class Leadership implements Pipeline.Leader {
       return; // sealing cannot be undone
     }
     transfer.fail(
-        Refusal.of(RefusalCode.NOT_READY, "the store does not answer" + silence.why()), out);
+        Refusal.of(RefusalCode.NOT_READY, "the store is not responding" + silence.why()), out);
     String reason = silence.describe();
     reads.refuseAll(Refusal.of(RefusalCode.NOT_READY, reason), out);
     state.become(Phase.STALLED, epoch, null, reason, out);
@@ -346,7 +348,7 @@ final class Leadership implements Pipeline.Leader {
     if (!silence.isOver()) {
       return false;
     }
-    state.become(Phase.LEADING, epoch, site.self(), "the store answers again", out);
+    state.become(Phase.LEADING, epoch, site.self(), "the store is responding again", out);
     return true;
   }
 
@@ -358,7 +360,7 @@ final class Leadership implements Pipeline.Leader {
     }
     if (!leading()) {
       out.adminDone(
-          requestId, Refusal.of(RefusalCode.NOT_READY, "this replica does not lead at the moment"));
+          requestId, Refusal.of(RefusalCode.NOT_READY, "this replica is not currently the leader"));
       return;
     }
     long patience = site.config().timing().failureTimeout().toNanos();
@@ -369,14 +371,14 @@ final class Leadership implements Pipeline.Leader {
           Refusal.of(
               RefusalCode.UNSUPPORTED,
               wanted == null
-                  ? "no other member is alive to take over"
+                  ? "no other live member can take over"
                   : wanted + " is not another member of the group"));
       return;
     }
     transfer.begin(target, requestId, now);
     reads.refuseAll(Refusal.notLeader(target), out);
-    state.enter(Phase.DRAINING, "hands leadership over to " + target);
-    out.trace(new Trace.Noted("s3 hand-over", "hands leadership over to " + target));
+    state.enter(Phase.DRAINING, "transferring leadership to " + target);
+    out.trace(new Trace.Noted("s3 leadership transfer", "transferring leadership to " + target));
     sealWhenDrained(now, out);
   }
 
@@ -405,7 +407,7 @@ final class Leadership implements Pipeline.Leader {
   void onNewRoot(Now now, Effects out) {
     if (view.known().epoch() > epoch) {
       Root root = view.known();
-      beginResolving("epoch " + root.epoch() + " belongs to " + root.leader().node(), now, out);
+      beginResolving("epoch " + root.epoch() + " is led by " + root.leader().node(), now, out);
     }
   }
 

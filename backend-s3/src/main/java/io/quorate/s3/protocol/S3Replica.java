@@ -116,9 +116,11 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
       case Event.Room room -> {} // the log is not on the local disk
       case Event.Disconnected gone -> following.onDisconnected(gone.peer(), now);
       case Event.Damaged damaged ->
-          throw new InvariantViolation("the S3 backend keeps no log here: " + damaged);
+          throw new InvariantViolation(
+              "unexpected corruption report, the S3 backend has no local log: " + damaged);
       case Event.Loaded loaded ->
-          out.trace(new Trace.Noted("s3 load", "nobody asked for load " + loaded.loadId()));
+          out.trace(
+              new Trace.Noted("s3 load", "ignoring the result of unknown load " + loaded.loadId()));
     }
     persistRoot(out);
     registry.begin(now, out);
@@ -165,11 +167,11 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   private void onReceived(Event.Received received, Now now, Effects out) {
     NodeId from = received.from();
     if (!(received.message() instanceof S3Message message)) {
-      out.trace(new Trace.Ignored(from, received.message().name(), "not a message of S3"));
+      out.trace(new Trace.Ignored(from, received.message().name(), "not an S3 backend message"));
       return;
     }
     if (from.equals(site.self()) || (site.address().isEmpty() && !roster.has(from))) {
-      out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
+      out.trace(new Trace.Ignored(from, message.name(), "the sender is not a peer in this group"));
       return;
     }
     registry.heard(from, message, now, out);
@@ -193,7 +195,10 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   private void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
     if (consistency instanceof ReadConsistency.Lease && site.config().reads().lease().isZero()) {
       out.rejectRead(
-          readId, Refusal.of(RefusalCode.UNSUPPORTED, "lease reads are off (quorate.s3.lease)"));
+          readId,
+          Refusal.of(
+              RefusalCode.UNSUPPORTED,
+              "lease reads are disabled; set quorate.s3.lease to enable them"));
       return;
     }
     Leadership leading = leadership;
@@ -238,8 +243,8 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
               admin.requestId(),
               Refusal.of(
                   RefusalCode.UNSUPPORTED,
-                  "with backend = s3 replicas come and go by being started and stopped, without a"
-                      + " command"));
+                  "backend = s3 has no membership commands; start a replica to add it, or "
+                      + "stop it to remove it"));
       case AdminCommand.Leave leave -> registry.leave(admin.requestId(), now, out);
       case AdminCommand.TakeSnapshot snapshot ->
           out.adminDone(

@@ -58,10 +58,10 @@ final class SoftState {
 
   /** Reports a role to the runtime without changing the phase. */
   void tell(Role nextRole, long nextEpoch, @Nullable NodeId nextLeader, String why, Effects out) {
-    Check.that(nextEpoch >= epoch, "epoch goes back from %s to %s", epoch, nextEpoch);
+    Check.that(nextEpoch >= epoch, "epoch decreased from %s to %s", epoch, nextEpoch);
     Check.that(
         (nextRole == Role.LEADER) == self.equals(nextLeader),
-        "role %s under leader %s",
+        "role %s is inconsistent with leader %s",
         nextRole,
         String.valueOf(nextLeader));
     role = nextRole;

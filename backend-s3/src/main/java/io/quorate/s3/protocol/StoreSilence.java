@@ -45,7 +45,7 @@ final class StoreSilence {
 
   /** Returns a description of the outage for status and error messages. */
   String describe() {
-    return "the store has not answered for " + patienceNanos / 1_000_000 + " ms" + why();
+    return "the store has not responded for " + patienceNanos / 1_000_000 + " ms" + why();
   }
 
   /** Returns the latest store error prefixed with a colon, or an empty string if there is none. */

@@ -54,14 +54,14 @@ final class OutageLog implements ObjectStore {
         switch (result) {
           case ObjectResult.Unclear unclear -> unclear.what();
           case ObjectResult.Refused refused -> refused.what();
-          case ObjectResult.Throttled throttled -> "it asks for less load, or is not there";
+          case ObjectResult.Throttled throttled -> "throttled or temporarily unavailable";
           default -> "";
         };
     if (trouble.isEmpty()) {
       boolean over = told;
       troubled = false;
       told = false;
-      return over ? place + " answers again, after " + seconds(nowNanos) + " s" : "";
+      return over ? place + " is available again after " + seconds(nowNanos) + " s" : "";
     }
     if (!troubled) {
       troubled = true;
@@ -74,7 +74,7 @@ final class OutageLog implements ObjectStore {
     }
     told = true;
     toldNanos = nowNanos;
-    return "waits for " + place + ", in vain for " + seconds(nowNanos) + " s: " + trouble;
+    return place + " has been unavailable for " + seconds(nowNanos) + " s: " + trouble;
   }
 
   private long seconds(long nowNanos) {

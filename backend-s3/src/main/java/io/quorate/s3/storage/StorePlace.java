@@ -57,14 +57,16 @@ public sealed interface StorePlace {
     boolean probe = section.flag("probe", true);
     if (kind == Kind.FOLDER) {
       if (folder.isBlank()) {
-        section.problem("folder", "must name a folder, since store = folder");
+        section.problem("folder", "is required when store = folder");
       }
       return new Folder(everywhere.path("folder", folder));
     }
     if (!isBucket(bucket)) {
       section.problem(
           "bucket",
-          "must be the name of a bucket (3 to 63 of a-z, 0-9, '.', '-'), was \"" + bucket + "\"");
+          "must be a valid bucket name (3 to 63 characters from a-z, 0-9, '.', '-'), was \""
+              + bucket
+              + "\"");
     }
     return new Bucket(access, probe);
   }

@@ -88,7 +88,7 @@ public final class StoredLog implements SharedLog {
       case StorePlace.Folder folder -> {
         if (!Files.isDirectory(folder.path())) {
           // Opening the store would create the directory.
-          throw new IOException("there is no folder " + folder.path() + " to inspect");
+          throw new IOException("directory " + folder.path() + " does not exist");
         }
         yield FolderStore.open(folder.path());
       }

@@ -116,12 +116,12 @@ public final class BucketRules implements BucketInvariant {
       case ObjectRequest.Put put ->
           require(
               !(named instanceof Named.SlotKey) && !(named instanceof Named.RootKey),
-              "rule: Send the same bytes again; written without a condition:",
+              "rule: Send the same bytes again; unconditional write:",
               sent);
       case ObjectRequest.Replace replace ->
           require(
               !(named instanceof Named.SlotKey),
-              "rule: Send the same bytes again; a slot is replaced:",
+              "rule: Send the same bytes again; a slot was overwritten:",
               sent);
       case ObjectRequest.Get get -> {}
       case ObjectRequest.List list -> {}
@@ -134,7 +134,7 @@ public final class BucketRules implements BucketInvariant {
       hit("data resent");
       require(
           Arrays.equals(first, bytes),
-          "rule: Send the same bytes again; two contents for one slot:",
+          "rule: Send the same bytes again; a retry has different content:",
           sent);
     }
     UUID owner = owners.get(data.epoch());
@@ -142,16 +142,16 @@ public final class BucketRules implements BucketInvariant {
         data.writer().equals(owner),
         "rule: Take a new epoch at each start; epoch "
             + data.epoch()
-            + " is not the sender's, but of "
+            + " belongs to "
             + owner
-            + ":",
+            + ", not to the sender:",
         sent,
         "by",
         sent.node());
     Long earliest = notBefore.get(data.epoch());
     require(
         earliest == null || world().now() >= earliest,
-        "rule: Wait out the old lease; data of a new epoch is sent before it is over:",
+        "rule: Wait out the old lease; the new leader wrote before the lease expired:",
         sent);
   }
 
@@ -161,7 +161,7 @@ public final class BucketRules implements BucketInvariant {
       return; // such as probe keys and registrations
     }
     switch (named) {
-      case Named.RootKey rootKey -> require(false, "the root is deleted by", sent.node());
+      case Named.RootKey rootKey -> require(false, "the root was deleted by", sent.node());
       case Named.SlotKey slot -> {
         Long end = ends.get(slot.epoch());
         require(
@@ -171,12 +171,17 @@ public final class BucketRules implements BucketInvariant {
         boolean orphan = end != null && slot.slot() > end;
         require(
             orphan || slot.slot() < now.truncateSlot(),
-            "rule: Raise the watermark before deleting; it is " + now.truncateSlot() + ":",
+            "rule: Raise the watermark before deleting; the watermark is "
+                + now.truncateSlot()
+                + ":",
             sent);
         hit(orphan ? "orphan deleted" : "slot deleted");
       }
       case Named.SnapshotKey snapshot ->
-          require(!isReferenced(now, snapshot), "the root's snapshot is deleted:", sent);
+          require(
+              !isReferenced(now, snapshot),
+              "a snapshot that the root references was deleted:",
+              sent);
     }
   }
 
@@ -206,7 +211,7 @@ public final class BucketRules implements BucketInvariant {
         byte[] after = done.after();
         require(
             before == null || after == null || Arrays.equals(before, after),
-            "a snapshot's place is used twice:",
+            "a snapshot key was reused with different content:",
             sent);
       }
       case null -> onRegistration(done);
@@ -236,18 +241,21 @@ public final class BucketRules implements BucketInvariant {
       }
       return;
     }
-    require(after != null, "the root is gone");
+    require(after != null, "the root was deleted");
     Root before = root;
     Root now = decodeRoot(Objects.requireNonNull(after));
     require(
         contents.add(SimBucket.etag(after)),
-        "rule: Give each root a new nonce; two of the same content:",
+        "rule: Give each root a new nonce; two roots have the same content:",
         now);
     if (done.request().answered()) {
       hit("root replaced after its sender gave up");
     }
     if (before == null) {
-      require(now.version() == 1 && now.epoch() == 1, "founded with", now);
+      require(
+          now.version() == 1 && now.epoch() == 1,
+          "the first root must have version 1 and epoch 1:",
+          now);
     } else {
       follows(before, now);
     }
@@ -275,7 +283,7 @@ public final class BucketRules implements BucketInvariant {
             && now.epoch() <= before.epoch() + 1
             && snapshotKept
             && now.truncateSlot() >= before.truncateSlot(),
-        "the root goes back or jumps: from",
+        "invalid root transition from",
         before,
         "to",
         now);
@@ -283,19 +291,22 @@ public final class BucketRules implements BucketInvariant {
       Long end = ends.get(sealed.epoch());
       require(
           end == null ? sealed.epoch() == before.epoch() : end == sealed.end(),
-          "the recorded end of an epoch changes from " + end + " to",
+          "the recorded end of an epoch changed from " + end + " to",
           sealed);
     }
     if (now.epoch() > before.epoch()) {
       takenOver(before, now);
     } else {
-      require(now.open().equals(before.open()), "the open segment changes:", now.open());
+      require(
+          now.open().equals(before.open()),
+          "the open segment changed within an epoch:",
+          now.open());
     }
   }
 
   private void takenOver(Root before, Root now) {
     Sealed ended = now.endOf(before.epoch());
-    require(ended != null, "no end is recorded of epoch", before.epoch());
+    require(ended != null, "the root records no end for epoch", before.epoch());
     long end = Objects.requireNonNull(ended).end();
     ends.put(before.epoch(), end);
     require(
@@ -342,7 +353,7 @@ public final class BucketRules implements BucketInvariant {
   private void checkSnapshot(Root now, SnapshotPlace place) {
     require(
         place.slot() <= log.size() && log.get((int) place.slot() - 1).equals(place.hash()),
-        "the root's snapshot is none of the log:",
+        "the root's snapshot does not match the log:",
         place);
     String key = keys.manifest(place);
     byte[] there = bucket().get(key);
@@ -353,7 +364,7 @@ public final class BucketRules implements BucketInvariant {
       for (int part = 0; part < manifest.parts(); part++) {
         require(
             bucket().get(keys.part(place, part)) != null,
-            "the root's snapshot is incomplete, part",
+            "the root's snapshot is missing part",
             part);
       }
     } catch (CorruptObject e) {
@@ -400,7 +411,7 @@ public final class BucketRules implements BucketInvariant {
     boolean own = Arrays.equals(before, sent.bytes());
     require(
         own || there instanceof StoredObject.Seal,
-        "rule: Send the same bytes again; data meets other data:",
+        "rule: Send the same bytes again; the slot already holds different data:",
         sent,
         "by",
         there);
@@ -408,7 +419,7 @@ public final class BucketRules implements BucketInvariant {
   }
 
   private void created(SimRequest sent, StoredObject wanted, Named.SlotKey slot) {
-    Root now = Objects.requireNonNull(root, "a slot before the root");
+    Root now = Objects.requireNonNull(root, "a slot was written before the root was created");
     Long end = ends.get(slot.epoch());
     boolean below = slot.slot() < now.truncateSlot();
     if (wanted instanceof StoredObject.Seal) {
@@ -418,7 +429,7 @@ public final class BucketRules implements BucketInvariant {
     if (end != null) {
       require(
           slot.slot() != end,
-          "rule: Keep the seal that ends an epoch; data is in its place:",
+          "rule: Keep the seal that ends an epoch; an entry replaced the seal:",
           sent);
       hit(slot.slot() > end ? "orphan after the take-over" : "late data below the end");
     }
@@ -429,7 +440,7 @@ public final class BucketRules implements BucketInvariant {
       ChainHash hash = ((StoredObject.Data) wanted).entry().hash();
       require(
           hash.equals(log.get((int) slot.slot() - 1)),
-          "rule: Send the same bytes again; other data than the log has:",
+          "rule: Send the same bytes again; the data differs from the log:",
           sent);
     }
     grow();
@@ -450,10 +461,11 @@ public final class BucketRules implements BucketInvariant {
       if (there == null || !(object(key, named, there) instanceof StoredObject.Data data)) {
         return;
       }
-      require(data.entry().parentHash().equals(lastHash()), "the log does not chain at slot", next);
+      require(
+          data.entry().parentHash().equals(lastHash()), "the hash chain is broken at slot", next);
       require(
           !denied.contains(data.entry().hash()),
-          "what was said never to be committed is committed:",
+          "an entry was committed after it was reported as not committed:",
           data.entry());
       log.add(data.entry().hash());
     }
@@ -469,7 +481,7 @@ public final class BucketRules implements BucketInvariant {
         log.size());
     require(
         log.get((int) entry.slot() - 1).equals(entry.hash()),
-        node + " commits what the bucket does not have:",
+        node + " committed an entry that is not in the bucket:",
         entry);
   }
 
@@ -479,7 +491,7 @@ public final class BucketRules implements BucketInvariant {
     denied.add(entry.hash());
     boolean there =
         entry.slot() <= log.size() && log.get((int) entry.slot() - 1).equals(entry.hash());
-    require(!there, node + " says of what is committed that it never will be:", entry);
+    require(!there, node + " reported a committed entry as not committed:", entry);
   }
 
   private ChainHash lastHash() {

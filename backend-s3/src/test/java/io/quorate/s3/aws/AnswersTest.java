@@ -111,14 +111,14 @@ final class AnswersTest {
     "403, SignatureDoesNotMatch, check the access key and its secret",
     "400, ExpiredToken, renew it",
     "404, NoSuchBucket, create it",
-    "403, QuotaExceeded, free some space there",
+    "403, QuotaExceeded, free some space",
     "400, XMinioAdminBucketQuotaExceeded, raise its quota",
-    "507, XMinioStorageFull, free some space there",
-    "507, InsufficientStorage, free some space there",
+    "507, XMinioStorageFull, free some space",
+    "507, InsufficientStorage, free some space",
     "501, NotImplemented, conditional writes",
     "403, InvalidObjectState, restore it",
-    "400, KMS.DisabledException, so it is",
-    "403, AccessDenied, (AccessDenied: so it is)",
+    "400, KMS.DisabledException, test error",
+    "403, AccessDenied, (AccessDenied: test error)",
   })
   void whatIsRefusedSaysWhatWouldBeRight(int status, String code, String advice)
       throws IOException {
@@ -184,7 +184,7 @@ final class AnswersTest {
       assertThat(server.call(request("get")))
           .isEqualTo(
               new ObjectResult.Unclear(
-                  "orders at %s: 404 without the code that a store gives, from nginx"
+                  "orders at %s: HTTP 404 without an S3 error code, from nginx"
                       .formatted(server.uri())));
     }
   }
@@ -198,7 +198,7 @@ final class AnswersTest {
               ObjectResult.Refused.class,
               refused ->
                   assertThat(refused.what())
-                      .contains("sends everybody to https://store.example/orders/slot"));
+                      .contains("redirects to https://store.example/orders/slot"));
     }
   }
 
@@ -212,7 +212,7 @@ final class AnswersTest {
               ObjectResult.Refused.class,
               refused ->
                   assertThat(refused.what())
-                      .contains("it is in the region eu-central-1: set the region to that"));
+                      .contains("wrong region; set the region to eu-central-1"));
     }
   }
 }

@@ -40,7 +40,7 @@ final class AwsObjectStoreTest {
             });
         AwsObjectStore store = AwsObjectStore.open(server.access())) {
       ObjectResult result = ScriptedServer.call(store, CREATE, TimeUnit.MILLISECONDS.toNanos(1500));
-      assertThat(result).isEqualTo(new ObjectResult.Unclear("no answer within 1500 ms"));
+      assertThat(result).isEqualTo(new ObjectResult.Unclear("request timed out after 1500 ms"));
       assertThat(store.counters()).containsEntry("create.unclear", 1L);
       over.countDown();
     }

@@ -185,7 +185,7 @@ final class CredentialsTest {
     environment.put("AWS_ACCESS_KEY_ID", "KEY");
     environment.put("AWS_SECRET_ACCESS_KEY", "secret");
     assertThat(signerOfARead())
-        .contains(" (through the proxy 127.0.0.1:%s of the environment;".formatted(port));
+        .contains(" (via proxy 127.0.0.1:%s from the environment;".formatted(port));
 
     environment.put("no_proxy", "127.0.0.1");
     assertThat(signerOfARead()).isEqualTo("KEY/eu-central-1");

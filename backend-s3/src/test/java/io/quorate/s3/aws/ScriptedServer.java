@@ -62,7 +62,7 @@ final class ScriptedServer implements AutoCloseable {
   static ScriptedServer failing(int status, String code, Map<String, String> headers)
       throws IOException {
     String xml =
-        "<?xml version=\"1.0\"?><Error><Code>%s</Code><Message>so it is</Message></Error>"
+        "<?xml version=\"1.0\"?><Error><Code>%s</Code><Message>test error</Message></Error>"
             .formatted(code);
     boolean empty = code.isEmpty() || status == 304;
     return saying(status, "application/xml", empty ? "" : xml, headers);

@@ -88,7 +88,8 @@ public final class LostAnswersTest {
     try (BackupStore.Draft late = backups.create("monday", MANIFEST)) {
       take(backups, "monday");
       late.content().write(9);
-      assertThatThrownBy(late::publish).hasMessageContaining("written by somebody else");
+      assertThatThrownBy(late::publish)
+          .hasMessageContaining("created concurrently by another writer");
     }
 
     assertThat(keys()).hasSize(2);

@@ -101,10 +101,10 @@ final class FolderStoreTest {
 
   @Test
   void aFolderThatCannotBeOneIsNamed() throws IOException {
-    Path file = Files.writeString(temporary.resolve("file"), "not a folder");
+    Path file = Files.writeString(temporary.resolve("file"), "not a directory");
     assertThatThrownBy(() -> FolderStore.open(file))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file.toString())
-        .hasMessageContaining("name one that this process may write to");
+        .hasMessageContaining("choose a writable directory");
   }
 }

@@ -161,9 +161,9 @@ final class S3PluginTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "prefix = p | quorate.s3.bucket must be the name of a bucket",
-        "bucket = Orders | quorate.s3.bucket (line 1) must be the name of a bucket",
-        "store = folder | quorate.s3.folder must name a folder, since store = folder",
+        "prefix = p | quorate.s3.bucket must be a valid bucket name",
+        "bucket = Orders | quorate.s3.bucket (line 1) must be a valid bucket name",
+        "store = folder | quorate.s3.folder is required when store = folder",
         "bucket = orders, endpoint = localhost | quorate.s3.endpoint (line 1) must be an address",
         "bucket = orders, store = disk | must be one of bucket, folder, was \"disk\"",
         "bucket = orders, puts-in-flight = 17 | between 1 and 16",
@@ -216,7 +216,7 @@ final class S3PluginTest {
     Injector injector = injector("store = folder, folder = \"" + file.resolve("under") + "\"");
     assertThatThrownBy(() -> open(injector))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("cannot hold objects");
+        .hasMessageContaining("cannot store objects");
   }
 
   @Test

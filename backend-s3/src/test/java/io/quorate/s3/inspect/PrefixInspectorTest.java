@@ -200,7 +200,7 @@ class PrefixInspectorTest {
     entry(2, 10, NOW);
     PrefixReport underWay = inspect();
     assertThat(underWay.damage()).isEmpty();
-    assertThat(underWay.notes()).singleElement().asString().startsWith("1 objects behind slot 9");
+    assertThat(underWay.notes()).singleElement().asString().startsWith("1 objects after slot 9");
     entry(2, 25, NOW);
     assertThat(inspect().damage())
         .singleElement()
@@ -221,13 +221,16 @@ class PrefixInspectorTest {
     put(KEYS.snapshots() + new SnapshotPlace(2, 1, 5, last, 0, 1).folder() + "/manifest", STATE);
     PrefixReport report = inspect();
     assertThat(report.damage()).isEmpty();
-    assertThat(report.notes()).singleElement().asString().startsWith("1 objects of snapshots");
+    assertThat(report.notes())
+        .singleElement()
+        .asString()
+        .startsWith("1 unreferenced snapshot objects");
   }
 
   @Test
   void objectsOfALaterEpochMeanThatTheRootWentBack() throws IOException {
     entry(3, 9, NOW);
-    assertThat(inspect().damage()).singleElement().asString().contains("the root went back");
+    assertThat(inspect().damage()).singleElement().asString().contains("the root was rolled back");
   }
 
   @Test
@@ -236,7 +239,7 @@ class PrefixInspectorTest {
     assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
     PrefixReport nothing = PrefixInspector.inspect(store, "elsewhere", NAME, NOW);
     assertThat(nothing.damage()).isEmpty();
-    assertThat(nothing.notes()).singleElement().asString().startsWith("nothing is below");
+    assertThat(nothing.notes()).singleElement().asString().startsWith("no objects under");
   }
 
   @Test

@@ -285,17 +285,18 @@ final class LayoutTest {
     assertThatThrownBy(() -> StoredObject.decode("k", GROUP, 4, 190, data))
         .isInstanceOf(CorruptObject.class);
     assertThatThrownBy(() -> StoredObject.decode("k", new UUID(0, 1), 5, 190, data))
-        .hasMessageContaining("it is of group");
+        .hasMessageContaining("it belongs to group");
     assertThatThrownBy(() -> Root.decode("k", GroupId.of("stock"), root().bytes()))
-        .hasMessageContaining("it is the root of group orders, not of stock");
-    assertThatThrownBy(() -> Root.decode("k", ORDERS, data)).hasMessageContaining("not a root");
+        .hasMessageContaining("the root belongs to group orders, expected stock");
+    assertThatThrownBy(() -> Root.decode("k", ORDERS, data))
+        .hasMessageContaining("expected a root");
     assertThatThrownBy(() -> StoredObject.decode("k", GROUP, 5, 12, root().bytes()))
-        .hasMessageContaining("not an entry or a seal");
+        .hasMessageContaining("expected an entry or a seal");
     byte[] part = SnapshotPart.bytes(GROUP, WRITER, place(), 2, new byte[3]);
     assertThatThrownBy(() -> SnapshotPart.decode("k", GROUP, place(), 3, part))
         .isInstanceOf(CorruptObject.class);
     assertThatThrownBy(() -> SnapshotPart.decode("k", GROUP, place(), 2, new byte[100]))
-        .hasMessageContaining("does not begin like an object of Quorate");
+        .hasMessageContaining("not a Quorate object");
   }
 
   @Test
@@ -303,7 +304,7 @@ final class LayoutTest {
     byte[] bytes = manifest().bytes(GROUP, WRITER);
     SnapshotPlace other = new SnapshotPlace(170, 4, -3, hash(171), 1_700, 123_456);
     assertThatThrownBy(() -> SnapshotManifest.decode("k", GROUP, other, bytes))
-        .hasMessageContaining("the root says");
+        .hasMessageContaining("the root expects");
   }
 
   @Test
@@ -314,7 +315,7 @@ final class LayoutTest {
     crc.update(bytes, 0, 68);
     Bytes.putInt(bytes, 68, (int) crc.getValue());
     assertThatThrownBy(() -> StoredObject.decode("k", GROUP, 4, 190, bytes))
-        .hasMessageContaining("its format is 2, this release reads 1");
+        .hasMessageContaining("unsupported format version 2; this release reads version 1");
   }
 
   @Test

@@ -253,7 +253,7 @@ final class S3Mutants {
             "        new UUID(0, seat.self().value().hashCode()),\n")
         .replace(
             FOLLOWING,
-            "claim(\"epoch \" + root.epoch() + \" was owned by this node before\", now, out);",
+            "claim(\"epoch \" + root.epoch() + \" was previously led by this node\", now, out);",
             "follow(why, now, out);")
         .replace(
             FOLLOWING,

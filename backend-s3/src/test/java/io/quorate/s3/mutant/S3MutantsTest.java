@@ -86,7 +86,7 @@ final class S3MutantsTest implements MutantSuite {
             S3Mutants.sealIsVerdict(),
             InterleavingsTest.class,
             "lateSealOnDeletedData",
-            "never will be"),
+            "a committed entry as not committed"),
         story(
             S3Mutants.readWithoutRoot(), ReaderInterleavingsTest.class, "staleRead", "stale read"),
         story(

@@ -135,11 +135,11 @@ final class BadStore implements ObjectStore {
           request instanceof ObjectRequest.Create || request instanceof ObjectRequest.Replace
               ? new ObjectResult.Refused("501 NotImplemented")
               : call(request);
-      case EVERYTHING_IS_FORBIDDEN -> new ObjectResult.Refused("it forbids s3:GetObject");
-      case NOTHING_IS_ANSWERED -> new ObjectResult.Unclear("nobody answers");
+      case EVERYTHING_IS_FORBIDDEN -> new ObjectResult.Refused("access denied for s3:GetObject");
+      case NOTHING_IS_ANSWERED -> new ObjectResult.Unclear("request timed out");
       case DELETIONS_ARE_FORBIDDEN ->
           request instanceof ObjectRequest.Delete
-              ? new ObjectResult.Refused("it forbids s3:DeleteObject")
+              ? new ObjectResult.Refused("access denied for s3:DeleteObject")
               : call(request);
       case LISTS_ARE_EMPTY ->
           request instanceof ObjectRequest.List

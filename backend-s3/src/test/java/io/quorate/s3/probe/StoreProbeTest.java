@@ -53,14 +53,14 @@ final class StoreProbeTest {
   @CsvSource({
     "CREATE_IS_CHECK_THEN_ACT, ATOMIC_CREATE, several winners",
     "REPLACE_IS_CHECK_THEN_ACT, ATOMIC_REPLACE, several winners",
-    "CREATE_IGNORES_ITS_CONDITION, CREATE_ONLY, a create over an object was answered: stored",
-    "REPLACE_IGNORES_ITS_CONDITION, COMPARE_AND_SET, with a wrong ETag was answered: stored",
+    "CREATE_IGNORES_ITS_CONDITION, CREATE_ONLY, creating an existing object " + "returned: stored",
+    "REPLACE_IGNORES_ITS_CONDITION, COMPARE_AND_SET, with a wrong ETag returned: stored",
     "READS_ARE_STALE, READ_AFTER_WRITE, an object",
-    "ABSENCE_IS_REMEMBERED, READ_AFTER_WRITE, an object that was written read as absent",
-    "DELETIONS_ARE_SEEN_LATE, READ_AFTER_WRITE, a deleted object read as found",
+    "ABSENCE_IS_REMEMBERED, READ_AFTER_WRITE, object after writing it returned: absent",
+    "DELETIONS_ARE_SEEN_LATE, READ_AFTER_WRITE, a deleted object returned: found",
     "READS_ARE_TORN, WHOLE_READS, neither the old nor the new object",
     "ETAGS_ARE_OF_THE_LENGTH, ETAGS, ETag",
-    "READS_IGNORE_THEIR_CONDITION, CONDITIONAL_READ, a read with the present ETag was answered",
+    "READS_IGNORE_THEIR_CONDITION, CONDITIONAL_READ, a read with the current " + "ETag returned",
   })
   void aStoreThatBreaksOneIsRefusedByName(Flaw flaw, Requirement requirement, String seen) {
     ProbeReport report = probe(new BadStore(flaw));
@@ -94,8 +94,8 @@ final class StoreProbeTest {
   @ParameterizedTest
   @CsvSource({
     "CONDITIONS_ARE_REFUSED, 501 NotImplemented",
-    "EVERYTHING_IS_FORBIDDEN, it forbids s3:GetObject",
-    "NOTHING_IS_ANSWERED, nobody answers",
+    "EVERYTHING_IS_FORBIDDEN, access denied for s3:GetObject",
+    "NOTHING_IS_ANSWERED, request timed out",
   })
   void aStoreThatCannotBeAskedIsNotFitAndNotAccused(Flaw flaw, String seen) {
     ProbeReport report = probe(new BadStore(flaw));
@@ -150,7 +150,8 @@ final class StoreProbeTest {
   @Test
   void whatCouldNotBeDeletedIsNamed() {
     ProbeReport report = probe(new BadStore(Flaw.DELETIONS_ARE_FORBIDDEN));
-    assertThat(report.refusal("orders").orElseThrow()).contains("it forbids s3:DeleteObject");
+    assertThat(report.refusal("orders").orElseThrow())
+        .contains("access denied for s3:DeleteObject");
     assertThat(report.leftBehind()).isNotEmpty().allMatch(key -> key.startsWith("probe/"));
   }
 
@@ -165,7 +166,7 @@ final class StoreProbeTest {
     assertThat(begun).containsExactly(Requirement.READ_AFTER_WRITE);
     assertThat(report.unfit()).isFalse();
     assertThat(report.refusal("orders"))
-        .contains("orders could not be probed: the time of the probe was up");
+        .contains("orders could not be probed: the probe timed out");
     assertThat(store.keys()).isEmpty();
   }
 
@@ -189,16 +190,14 @@ final class StoreProbeTest {
             begun -> {});
 
     assertThat(report.refusal("orders"))
-        .contains(
-            "orders could not be probed: the time of the probe was up; seen:"
-                + " connection refused");
+        .contains("orders could not be probed: the probe timed out; error: connection refused");
   }
 
   @Test
   void theFolderStoreIsFit() throws IOException {
     try (FolderStore store = FolderStore.open(temporary)) {
       ProbeReport report = StoreProbe.run(store, "probe/", ProbeOptions.QUICK);
-      assertThat(report.refusal("the folder")).isEmpty();
+      assertThat(report.refusal("the directory")).isEmpty();
       try (Stream<Path> objects = Files.list(temporary.resolve("objects"))) {
         assertThat(objects).isEmpty();
       }

@@ -65,7 +65,7 @@ final class TriedStoreTest {
   @CsvSource({
     "CREATE_IS_CHECK_THEN_ACT, the bucket orders would lose acknowledged commands",
     "CONDITIONS_ARE_REFUSED, the bucket orders could not be probed: 501 NotImplemented",
-    "EVERYTHING_IS_FORBIDDEN, it forbids s3:GetObject",
+    "EVERYTHING_IS_FORBIDDEN, access denied for s3:GetObject",
   })
   void whatStaysWrongIsToldAtOnce(Flaw flaw, String sentence) {
     TriedStore tried = tried(new BadStore(flaw));
@@ -82,8 +82,7 @@ final class TriedStoreTest {
         .isInstanceOfSatisfying(
             ObjectResult.Unclear.class,
             waits ->
-                assertThat(waits.what())
-                    .startsWith("the store is probed before a group is founded in it"));
+                assertThat(waits.what()).startsWith("probing the store before creating the group"));
 
     BadStore fit = new BadStore(Flaw.NONE);
     store.store = fit;

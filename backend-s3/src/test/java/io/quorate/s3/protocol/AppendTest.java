@@ -62,7 +62,7 @@ class AppendTest {
     assertThat(leader.core.status().details())
         .hasEntrySatisfying(
             "trouble",
-            trouble -> assertThat(trouble).contains("the store refuses", "no permission"));
+            trouble -> assertThat(trouble).contains("the store rejected", "no permission"));
   }
 
   @Test

@@ -56,7 +56,7 @@ class RootRulesTest {
     assertThat(third.out.halts).isNotEmpty();
     assertThat(third.out.halts.getFirst())
         .contains(bench.keys.root())
-        .contains("went back to version 1")
+        .contains("rolled back to version 1")
         .contains("has seen version 2");
     assertThat(bench.root().epoch()).isEqualTo(1); // untouched
   }
@@ -112,7 +112,7 @@ class RootRulesTest {
     Member again = bench.start(A, Bench.disk(state, null));
     bench.run(Duration.ofSeconds(20));
     assertThat(again.out.halts).isNotEmpty();
-    assertThat(again.out.halts.getFirst()).contains(bench.keys.root()).contains("is gone");
+    assertThat(again.out.halts.getFirst()).contains(bench.keys.root()).contains("is missing");
     assertThat(bench.bucket.has(bench.keys.root())).isFalse();
   }
 
@@ -125,7 +125,7 @@ class RootRulesTest {
     long read = a.read(ReadConsistency.LINEARIZABLE);
     bench.run(Duration.ofSeconds(3));
     assertThat(a.out.halts).isEmpty();
-    assertThat(a.core.status().roleReason()).contains(bench.keys.root() + " is gone");
+    assertThat(a.core.status().roleReason()).contains(bench.keys.root() + " is missing");
     assertThat(a.out.answers).isEmpty();
 
     bench.bucket.put(bench.keys.root(), root);

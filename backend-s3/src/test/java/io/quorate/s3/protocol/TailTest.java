@@ -194,7 +194,7 @@ class TailTest {
     assertThat(b.out.halts.getFirst())
         .contains(bench.keys.slot(1, 2))
         .contains("is missing")
-        .contains("bring the object back");
+        .contains("restore the object");
   }
 
   @Test

@@ -23,10 +23,10 @@ final class OutageLogTest {
   void anOutageIsSaidOnceAMinuteAndWhenItIsOver() {
     assertThat(note(SILENCE, 100)).isEmpty();
     assertThat(note(SILENCE, 104))
-        .isEqualTo("waits for the bucket orders, in vain for 4 s: connection refused");
+        .isEqualTo("the bucket orders has been unavailable for 4 s: connection refused");
     assertThat(note(SILENCE, 163)).isEmpty();
-    assertThat(note(SILENCE, 164)).contains("in vain for 64 s");
-    assertThat(note(ANSWER, 170)).isEqualTo("the bucket orders answers again, after 70 s");
+    assertThat(note(SILENCE, 164)).contains("unavailable for 64 s");
+    assertThat(note(ANSWER, 170)).isEqualTo("the bucket orders is available again after 70 s");
     assertThat(note(ANSWER, 171)).isEmpty();
   }
 

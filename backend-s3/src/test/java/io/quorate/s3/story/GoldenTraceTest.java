@@ -21,10 +21,10 @@ final class GoldenTraceTest implements GoldenTrace {
   public void lose(Scenario s, Teller teller) {
     Hold slot = s.bucket().holdNext(each -> each.request() instanceof ObjectRequest.Create);
     Pending write = s.client(1).put(1, 4);
-    s.until(slot::holds, SOON, "the command is on its way to the store");
+    s.until(slot::holds, SOON, "the write to the store is in flight");
     slot.releaseSilently();
     s.await(write);
     s.untilEqual();
-    teller.tell("The store keeps a command, and its answer is lost", s);
+    teller.tell("The store executes a write, but the response is lost", s);
   }
 }

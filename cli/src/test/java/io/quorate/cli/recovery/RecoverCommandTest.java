@@ -59,7 +59,7 @@ class RecoverCommandTest {
       textBlock =
 """
           raft ¦ 2 ¦ needs a majority of healthy other replicas, and a group of 2 has none
-          s3 ¦ 3 ¦ backend = s3 needs no recovery: the store is the state
+          s3 ¦ 3 ¦ backend = s3 needs no recovery: the state is in the bucket
           paxos ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
           vsr ¦ 1 ¦ needs 1 healthy other replicas, and a group of 1 has 0
           vsr ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
@@ -93,8 +93,8 @@ class RecoverCommandTest {
     CommandRun again = recover(config);
     assertThat(again.code()).isEqualTo(2);
     assertThat(again.err())
-        .contains(data("n1") + " holds files of a replica (identity, log, m")
-        .contains("move them away and recover then")
+        .contains(data("n1") + " already contains replica files (identity, log, m")
+        .contains("move them away and retry")
         .hasLineCount(1);
   }
 

@@ -46,10 +46,10 @@ class S3CommandsTest {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
       CommandRun run = probe(endpoint);
       assertThat(run.err())
-          .startsWith("probing 1 of 10: a read sees every write that ended before it")
+          .startsWith("probing 1 of 10: reads see all completed writes")
           .hasLineCount(10);
       assertThat(run.out())
-          .contains("of many creates at once one wins")
+          .contains("only one concurrent create succeeds")
           .contains("orders at " + endpoint.uri() + " is fit: nothing was found against it");
       assertThat(run.code()).isZero();
       assertThat(endpoint.objectsNow()).isEmpty();
@@ -74,7 +74,7 @@ class S3CommandsTest {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("other"))) {
       CommandRun run = probe(endpoint);
       assertThat(run.code()).isEqualTo(1);
-      assertThat(run.out()).contains("could not be probed").contains("there is no such bucket");
+      assertThat(run.out()).contains("could not be probed").contains("the bucket does not exist");
     }
   }
 
@@ -93,7 +93,7 @@ class S3CommandsTest {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
       CommandRun run = CommandRun.of("s3", "serve", "--port", "" + endpoint.port());
       assertThat(run.code()).isEqualTo(2);
-      assertThat(run.err()).startsWith("quorate: port " + endpoint.port() + " is not free");
+      assertThat(run.err()).startsWith("quorate: cannot listen on port " + endpoint.port());
     }
   }
 }

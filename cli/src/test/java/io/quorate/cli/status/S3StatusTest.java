@@ -98,7 +98,7 @@ class S3StatusTest {
       String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
       CommandRun refused = CommandRun.of(add);
       assertThat(refused.code()).isNotZero();
-      assertThat(refused.err()).contains("replicas come and go by being started and stopped");
+      assertThat(refused.err()).contains("start a replica to add it, or stop it to remove it");
     } finally {
       node.close();
     }
@@ -116,7 +116,7 @@ class S3StatusTest {
     assertThat(CommandRun.of("admin", "inspect", "--config", config.toString()))
         .satisfies(run -> {
           assertThat(run.code()).isEqualTo(2);
-          assertThat(run.err()).contains("there is no folder ").contains(" to inspect");
+          assertThat(run.err()).contains("directory ").contains(" does not exist");
         });
     QuorateNode node = start(config);
     assertThat(CommandRun.of("kv", "put", "a", "1", "--config", config.toString()).code()).isZero();

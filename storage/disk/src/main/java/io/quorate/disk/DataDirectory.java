@@ -94,15 +94,15 @@ public final class DataDirectory implements AutoCloseable {
               Files.exists(file) ? readIdentity(path) : firstStart(path, group, node, backend);
           if (!identity.group().equals(group) || !identity.node().equals(node)) {
             throw new StorageFault(
-                ("%s belongs to node %s of group %s, not to node %s of group %s:"
-                        + " give this node its own directory, or correct its configuration")
+                ("%s belongs to node %s of group %s, not to node %s of group %s; give this "
+                        + "node its own directory, or correct its configuration")
                     .formatted(path, identity.node(), identity.group(), node, group));
           }
           @Nullable String made = identity.backend();
           if (made != null && backend != null && !made.equals(backend)) {
             throw new StorageFault(
-                ("%s was made with backend = %s, the configuration says %s, which cannot read it:"
-                        + " put back backend = %s, or begin anew with another data-dir or group")
+                ("%s was created with backend = %s, but the configuration has backend = %s; "
+                        + "set backend = %s, or use a new data-dir or group")
                     .formatted(path, made, backend, made));
           }
           // The previous process may have failed between creating a file and syncing the directory.
@@ -120,8 +120,8 @@ public final class DataDirectory implements AutoCloseable {
     if (!Files.isRegularFile(path.resolve("identity"))) {
       throw new StorageFault(
           path
-              + " is not the data directory of a replica, it has no file \"identity\": name a"
-              + " directory <data-dir>/<group>/<node>");
+              + " is not the data directory of a replica: it has no \"identity\" file. "
+              + "Specify <data-dir>/<group>/<node>");
     }
     return lock(path, () -> readIdentity(path));
   }
@@ -151,11 +151,11 @@ public final class DataDirectory implements AutoCloseable {
           if (!found.isEmpty()) {
             throw new StorageFault(
                 path
-                    + " holds files of a replica ("
+                    + " already contains replica files ("
                     + String.join(", ", found)
-                    + "): if they are not the newest of "
+                    + "). If they are not the latest files of "
                     + node
-                    + " or beyond repair, move them away and recover then");
+                    + ", or cannot be repaired, move them away and retry");
           }
           DurableFiles.delete(draft);
           DurableFiles.createDirectories(draft);
@@ -257,7 +257,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     synchronized (OPEN_HERE) {
       if (!OPEN_HERE.add(realPath)) {
-        throw new StorageFault(path + " is already in use by this process: stop the other node");
+        throw new StorageFault(path + " is already in use by this process; stop the other node");
       }
     }
     @Nullable RandomAccessFile file = null;
@@ -267,7 +267,8 @@ public final class DataDirectory implements AutoCloseable {
       @Nullable FileLock lock = file.getChannel().tryLock();
       if (lock == null) {
         throw new StorageFault(
-            "%s is in use by another process%s: stop that one, or give this node its own directory"
+            ("%s is in use by another process%s; stop that process, or give this node "
+                    + "its own directory")
                 .formatted(path, holder(file)));
       }
       sign(file);
@@ -325,15 +326,16 @@ public final class DataDirectory implements AutoCloseable {
       Path path, GroupId group, NodeId node, @Nullable String backend) throws IOException {
     if (Files.exists(path.resolve(RECOVERING))) {
       throw new StorageFault(
-          path
-              + " was not prepared to its end: run quorate recover --amnesia once more, or quorate"
-              + " admin restore, whichever it was");
+          "the recovery of "
+              + path
+              + " was interrupted; run quorate recover --amnesia or quorate admin restore "
+              + "again, whichever you used");
     }
     if (Files.exists(path.resolve("log")) || Files.exists(path.resolve("marker"))) {
       throw new StorageFault(
           path
-              + " holds a log but no file \"identity\": restore the file from a backup, or move the"
-              + " directory away and bring the replica back with quorate recover --amnesia");
+              + " contains a log but no \"identity\" file; restore the file from a backup, "
+              + "or move the directory away and run quorate recover --amnesia");
     }
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
@@ -365,7 +367,7 @@ public final class DataDirectory implements AutoCloseable {
       mend = "make it writable for user " + System.getProperty("user.name");
     } else if (cause instanceof FileSystemException && notADirectory(path) != null) {
       reason = notADirectory(path) + " is a file";
-      mend = "name another data directory";
+      mend = "choose another data directory";
     } else if (reason.contains("No space left") || reason.contains("quota exceeded")) {
       reason = "the disk is full";
       mend = "free some space";

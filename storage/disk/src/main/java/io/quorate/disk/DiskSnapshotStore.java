@@ -119,7 +119,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     synchronized (this) {
       complete();
       if (!saving.add(draft.id())) {
-        throw new StorageFault(draft + " is being saved already");
+        throw new StorageFault(draft + " is already being saved");
       }
     }
     boolean saved = false;
@@ -154,7 +154,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
           path, snapshot, () -> prove(snapshot), damage -> condemn(snapshot, path, damage));
     } catch (FileNotFoundException e) {
       throw new StorageFault(
-          snapshot + " is not in " + directory + ": fetch it from another replica", e);
+          snapshot + " was not found in " + directory + "; fetch it from another replica", e);
     } catch (IOException e) {
       throw DataDirectory.cannotUse(path, "open it", e);
     }
@@ -185,7 +185,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     } catch (SnapshotFile.DamagedSnapshot e) {
       condemn(snapshot, path, e);
       throw new StorageFault(
-          "%s is damaged: %s; it is no longer offered, another will be taken"
+          "%s is damaged: %s; it will be replaced by a new snapshot"
               .formatted(snapshot, e.getMessage()),
           e);
     } catch (IOException e) {
@@ -214,7 +214,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       }
       boolean whole = Arrays.equals(writer.finish(), snapshot.sha256());
       if (!whole) {
-        LOG.warn("{} arrived with another hash than announced: it is fetched again", snapshot);
+        LOG.warn("received {} with the wrong hash; fetching it again", snapshot);
         forgetReceiving();
         return 0;
       }
@@ -315,14 +315,14 @@ public final class DiskSnapshotStore implements SnapshotStore {
       try {
         current.writer.close();
       } catch (IOException e) {
-        LOG.debug("closing an unfinished snapshot failed", e);
+        LOG.debug("failed to close an incomplete snapshot", e);
       }
     }
   }
 
   private synchronized void requireOpen() {
     if (closed) {
-      throw new StorageFault("the snapshots in " + directory + " are closed");
+      throw new StorageFault("the snapshot store in " + directory + " is closed");
     }
   }
 
@@ -343,7 +343,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
     try {
       SnapshotRef ref = SnapshotFile.readManifest(path);
       if (!path.equals(path(ref, COMPLETE))) {
-        throw new SnapshotFile.DamagedSnapshot(path + " holds " + ref);
+        throw new SnapshotFile.DamagedSnapshot(
+            "the file name " + path + " does not match its content, " + ref);
       }
       return ref;
     } catch (SnapshotFile.DamagedSnapshot e) {
@@ -368,7 +369,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
 
   private void passOver(Path path, SnapshotFile.DamagedSnapshot why) {
     if (damaged.put(String.valueOf(path.getFileName()), path) == null) {
-      LOG.warn("a damaged snapshot is passed over: {}", why.getMessage());
+      LOG.warn("skipping a damaged snapshot: {}", why.getMessage());
     }
   }
 
@@ -380,7 +381,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
 
   private synchronized void condemn(SnapshotRef snapshot, Path path, IOException cause) {
     if (complete().remove(snapshot)) {
-      LOG.warn("a damaged snapshot is no longer offered: {}", cause.getMessage());
+      LOG.warn("no longer serving a damaged snapshot: {}", cause.getMessage());
       damaged.put(String.valueOf(path.getFileName()), path);
     }
   }
@@ -396,7 +397,9 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private Path path(SnapshotRef snapshot, String ending) {
     if (!ID.matcher(snapshot.id()).matches()) {
       throw new StorageFault(
-          "\"" + snapshot.id() + "\" cannot name a snapshot: only letters, digits, '.', '_', '-'");
+          "invalid snapshot id \""
+              + snapshot.id()
+              + "\": only letters, digits, '.', '_' and '-' are allowed");
     }
     return directory.resolve(snapshot.id() + ending);
   }
@@ -425,7 +428,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     try {
       Files.deleteIfExists(path);
     } catch (IOException e) {
-      LOG.debug("{} is left behind", path, e);
+      LOG.debug("failed to delete {}", path, e);
     }
   }
 }

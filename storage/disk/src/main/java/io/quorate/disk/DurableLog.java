@@ -100,7 +100,7 @@ public final class DurableLog implements LogStore {
       if (LogFolder.kindOf(directory.log()) == null) {
         if (markerExists && (claim == null || claim.group() > 0)) {
           throw new StorageFault(
-              "the log in %s is gone, although it had been written; %s"
+              "the log in %s is missing, but this replica has written to it before; %s"
                   .formatted(directory.log(), Mend.REPLACE));
         }
         if (!markerExists) {
@@ -139,8 +139,7 @@ public final class DurableLog implements LogStore {
     long synced = files.syncedSequence();
     if (found < synced && witnessed < synced) {
       throw new StorageFault(
-          ("the log in %s is damaged behind change %s,"
-                  + " within what had been synced through change %s; %s")
+          "the log in %s is damaged after sequence number %s, but was synced up to %s; %s"
               .formatted(files.path(), found, synced, Mend.REPLACE));
     }
   }
@@ -150,8 +149,8 @@ public final class DurableLog implements LogStore {
     byte @Nullable [] found = files.record(LogRecord.OWNER);
     if (found != null && !Arrays.equals(found, owner)) {
       throw new StorageFault(
-          ("the log in %s was made for another data directory (incarnation %s, not %s):"
-                  + " put back the log of this one")
+          ("the log in %s belongs to another data directory (incarnation %s, expected "
+                  + "%s); restore this directory's own log")
               .formatted(
                   directory.log(),
                   new String(found, StandardCharsets.UTF_8),
@@ -180,7 +179,7 @@ public final class DurableLog implements LogStore {
 
   @Override
   public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
-    Check.that(!recovered, "the log in " + directory.log() + " is recovered twice");
+    Check.that(!recovered, "the log in " + directory.log() + " has already been recovered");
     long witness = claimAtOpen == null ? -1 : claimAtOpen.slot();
     LogProof.Proven proven = LogProof.of(files, tailBytesMax, witness);
     TailVerdict verdict = TailVerdict.of(proven, claimAtOpen);
@@ -245,10 +244,10 @@ public final class DurableLog implements LogStore {
 
   @Override
   public void write(List<DurableWrite> writes) {
-    Check.that(recovered, "written before recovered");
+    Check.that(recovered, "write() called before recover()");
     if (failure != null) {
       throw new StorageFault(
-          "the log in %s takes no more writes since one failed: %s"
+          "the log in %s rejects writes after an earlier failure: %s"
               .formatted(directory.log(), failure.getMessage()),
           failure);
     }
@@ -367,15 +366,15 @@ public final class DurableLog implements LogStore {
         files.room() < RESERVE_LEAST_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
         "the disk of "
             + directory.path()
-            + " is full, "
+            + " is full ("
             + (space.free() >> 10)
-            + " KiB are left: free some space there; until then only commands that delete are"
-            + " taken");
+            + " KiB left); free some space. Until then, only commands that delete data "
+            + "are accepted");
   }
 
   @Override
   public List<Entry> read(long fromSlot, long throughSlot, int bytesMax) {
-    Check.that(recovered, "read before recovered");
+    Check.that(recovered, "read() called before recover()");
     if (fromSlot <= baseSlot || fromSlot > lastSlot || throughSlot < fromSlot) {
       return new ArrayList<>();
     }

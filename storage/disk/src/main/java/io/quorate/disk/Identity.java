@@ -44,11 +44,11 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
     String format = fields.get("format");
     if (format != null && !isFormat(format)) {
       throw new IllegalArgumentException(
-          "it has format " + format + ", this release reads format " + FORMAT);
+          "unsupported format version " + format + " (this release reads version " + FORMAT + ")");
     }
     int end = text.indexOf("checksum=");
     if (end < 0 || !Checksums.crc32cHex(text.substring(0, end)).equals(fields.get("checksum"))) {
-      throw new IllegalArgumentException("it is damaged: its checksum does not match");
+      throw new IllegalArgumentException("the file is damaged (checksum mismatch)");
     }
     return new Identity(
         GroupId.of(field(fields, "group")),
@@ -70,7 +70,7 @@ public record Identity(GroupId group, NodeId node, String incarnation, @Nullable
   private static String field(Map<String, String> fields, String name) {
     @Nullable String value = fields.get(name);
     if (value == null) {
-      throw new IllegalArgumentException("it has no line \"" + name + "=\"");
+      throw new IllegalArgumentException("the line \"" + name + "=\" is missing");
     }
     return value;
   }

@@ -76,11 +76,12 @@ public final class InspectionText implements LogInspector.Visitor {
   @Override
   public void marker(long markerGroup, long markerSlot, long logGroup) {
     if (markerGroup < 0) {
-      out.printf(Locale.ROOT, "marker: unreadable; the log has group %d%n", logGroup);
+      out.printf(
+          Locale.ROOT, "sync marker: unreadable; the log ends at write group %d%n", logGroup);
     } else {
       out.printf(
           Locale.ROOT,
-          "marker: group %d at slot %d was synced; the log has group %d%n",
+          "sync marker: write group %d, slot %d; the log ends at write group %d%n",
           markerGroup,
           markerSlot,
           logGroup);

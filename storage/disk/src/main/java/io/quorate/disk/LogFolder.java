@@ -36,9 +36,8 @@ final class LogFolder {
     }
     if (found != null && found != kind) {
       throw new StorageFault(
-          ("the log in %s was made with disk.log = %s, the configuration says %s, which cannot"
-                  + " read it: put back disk.log = %s, or begin anew with another data-dir or"
-                  + " group")
+          ("the log in %s was created with disk.log = %s, but the configuration has "
+                  + "disk.log = %s; set disk.log = %s, or use a new data-dir or group")
               .formatted(path, named(found), named(kind), named(found)));
     }
     return kind == LogKind.SEGMENTS
@@ -60,8 +59,8 @@ final class LogFolder {
         .findFirst()
         .orElseThrow(() ->
             new StorageFault(
-                ("the log in %s is kept in RocksDB, which is not on the class path: add the"
-                        + " artifact io.quorate:quorate-storage-rocksdb")
+                ("the log in %s requires RocksDB, which is not on the class path; add the "
+                        + "artifact io.quorate:quorate-storage-rocksdb")
                     .formatted(path)));
   }
 

@@ -59,7 +59,7 @@ final class LogFormat {
     byte[] record = opened(sealed, name);
     if (record.length != length) {
       throw new CorruptEntry(
-          "record \"" + name + "\" has " + record.length + " bytes, not " + length);
+          "record \"" + name + "\" has " + record.length + " bytes, expected " + length);
     }
     return record;
   }

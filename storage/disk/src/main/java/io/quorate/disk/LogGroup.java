@@ -60,14 +60,18 @@ final class LogGroup {
     long slot = entry.slot();
     Check.that(
         slot > base.slot() && slot <= lastSlot && entry.hash().equals(hashOf(slot)),
-        "repairs slot %s with what never stood there",
+        "the repair of slot %s does not match the original entry",
         slot);
     changes.putMended(slot, entry.frame());
     empty = false;
   }
 
   private void truncate(LogChanges changes, long from) {
-    Check.that(from > base.slot(), "truncated from %s, the base is %s", from, base.slot());
+    Check.that(
+        from > base.slot(),
+        "cannot truncate from slot %s: the log base is slot %s",
+        from,
+        base.slot());
     changes.truncate(from, lastSlot);
     lastHash = from - 1 == base.slot() ? base.hash() : hashOf(from - 1);
     lastSlot = from - 1;
@@ -81,7 +85,11 @@ final class LogGroup {
    * Advances the base. Entries up to it are no longer read, but remain until their file is dropped.
    */
   private void rebase(LogChanges changes, LogBase next) {
-    Check.that(next.slot() > base.slot(), "base moves from %s to %s", base.slot(), next.slot());
+    Check.that(
+        next.slot() > base.slot(),
+        "the log base must advance, but moved from slot %s to %s",
+        base.slot(),
+        next.slot());
     if (next.slot() >= lastSlot) {
       lastSlot = next.slot();
       lastHash = next.hash();
@@ -89,7 +97,7 @@ final class LogGroup {
     } else {
       Check.that(
           hashOf(next.slot()).equals(next.hash()),
-          "base %s has another hash than the log",
+          "the hash of the new base at slot %s does not match the log",
           next.slot());
     }
     changes.forgetThrough(next.slot());
@@ -100,7 +108,10 @@ final class LogGroup {
   private void append(LogChanges changes, Entry entry) {
     Check.that(entry.slot() == lastSlot + 1, "slot %s does not follow %s", entry.slot(), lastSlot);
     Check.that(
-        entry.parentHash().equals(lastHash), "chain breaks at %s, behind %s", entry, lastHash);
+        entry.parentHash().equals(lastHash),
+        "hash chain breaks at %s: expected parent hash %s",
+        entry,
+        lastHash);
     changes.putEntry(entry.slot(), entry.frame());
     changes.putHeader(entry.slot(), EntryHeader.copyOf(entry));
     lastSlot = entry.slot();
@@ -121,7 +132,7 @@ final class LogGroup {
     }
     byte @Nullable [] frame = db.entry(slot);
     if (frame == null) {
-      throw LogProof.damaged(db, slot, "it is missing");
+      throw LogProof.damaged(db, slot, "the entry is missing");
     }
     try {
       return LogProof.checked(slot, frame).hash();

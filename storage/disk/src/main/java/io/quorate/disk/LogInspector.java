@@ -107,18 +107,22 @@ public final class LogInspector {
     witnessSlot = claim == null ? -1 : claim.slot();
     if (LogFolder.kindOf(directory.log()) == null) {
       boolean lost = claim != null && claim.group() > 0;
-      return new Verdict(!lost, lost ? "the log is gone" : "sound: nothing was written yet");
+      return new Verdict(!lost, lost ? "the log is missing" : "sound: nothing was written yet");
     }
     try (LogFiles db = LogFolder.openReadOnly(directory.log(), claim)) {
       LogFormat.Head head = inspectRecords(db);
       inspectEntries(db);
       if (head.slot() != lastSlot || !head.hash().equals(lastHash)) {
-        note("the log ends at slot " + lastSlot + ", the last write left it at " + head.slot());
+        note(
+            "the log ends at slot "
+                + lastSlot
+                + ", but the last write ended at slot "
+                + head.slot());
       }
       visitor.marker(
           claim == null ? -1 : claim.group(), claim == null ? -1 : claim.slot(), head.group());
       if (db.sequence() < db.syncedSequence()) {
-        note("the log is damaged before its end");
+        note("synced writes are missing from the middle of the log");
       }
       return verdict(head, claim);
     }
@@ -231,9 +235,9 @@ public final class LogInspector {
       return e.getMessage();
     }
     if (entry.slot() != slot) {
-      return "holds the entry of slot " + entry.slot();
+      return "contains the entry for slot " + entry.slot();
     }
-    return entry.parentHash().equals(lastHash) ? null : "does not continue slot " + (slot - 1);
+    return entry.parentHash().equals(lastHash) ? null : "does not link to slot " + (slot - 1);
   }
 
   private void unreadable(long first, long last, String damage) {
@@ -255,13 +259,14 @@ public final class LogInspector {
     if (tail.memory().isWhole()) {
       return new Verdict(true, "sound: " + range);
     }
-    String why = claim == null ? "the sync marker is unreadable" : "the log lost its end";
+    String why = claim == null ? "the sync marker is unreadable" : "the tail of the log was lost";
     return new Verdict(
         false,
         range
             + ", but "
             + why
-            + ": this node neither votes nor leads until it has back from the others what it had");
+            + ". This node will not vote or lead until it has recovered its log from the "
+            + "other replicas");
   }
 
   private void inspectSnapshots() throws IOException {

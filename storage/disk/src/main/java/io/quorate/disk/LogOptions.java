@@ -34,10 +34,13 @@ public record LogOptions(
   /** Rejects invalid segment sizes, and sizes that RocksDB would silently adjust. */
   public LogOptions {
     Check.that(memtableBytes >= 64 << 10, "memtable of %s bytes is too small", memtableBytes);
-    Check.that(recycledLogFiles >= 0, "%s recycled log files", recycledLogFiles);
+    Check.that(
+        recycledLogFiles >= 0,
+        "the number of recycled log files must not be negative, was %s",
+        recycledLogFiles);
     Check.that(
         segmentBytes >= SegmentOptions.BYTES_MIN && segmentBytes <= SegmentOptions.BYTES_MAX,
-        "segments of %s bytes",
+        "segment size of %s bytes is out of range",
         segmentBytes);
   }
 

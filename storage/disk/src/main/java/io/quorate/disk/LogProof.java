@@ -118,7 +118,7 @@ final class LogProof {
       throw damaged(
           db,
           end.slot() + 1,
-          "the log ends at slot %s, but the last write left it at slot %s"
+          "the log ends at slot %s, but the last write ended at slot %s"
               .formatted(beyond[0], head.slot()));
     }
   }
@@ -135,7 +135,7 @@ final class LogProof {
         entry = proved(slot, frame);
         if (copy != null && !copy.hash().equals(entry.hash()) && continues(slot, copy)) {
           entry = null;
-          problem = "an entry that it replaced stands in its place";
+          problem = "found a stale entry that should have been overwritten";
         }
       } catch (CorruptEntry e) {
         problem = String.valueOf(e.getMessage());
@@ -222,10 +222,10 @@ final class LogProof {
     Entry entry = checked(slot, frame);
     entry.verifyHashes();
     if (!entry.parentHash().equals(end.hash())) {
-      throw new CorruptEntry("it does not continue slot " + end.slot());
+      throw new CorruptEntry("the entry does not link to slot " + end.slot());
     }
     if (entry.epoch() < end.epoch()) {
-      throw new CorruptEntry("its epoch is lower than that of slot " + end.slot());
+      throw new CorruptEntry("the entry's epoch is lower than that of slot " + end.slot());
     }
     return entry;
   }
@@ -235,7 +235,7 @@ final class LogProof {
     Entry entry = Entry.decode(frame);
     entry.verifyBody();
     if (entry.slot() != slot) {
-      throw new CorruptEntry("the entry of slot " + entry.slot() + " stands in its place");
+      throw new CorruptEntry("found the entry for slot " + entry.slot() + " instead");
     }
     return entry;
   }
@@ -287,7 +287,7 @@ final class LogProof {
   }
 
   static String sentence(LogFiles db, long slot, String what) {
-    return "the log in %s is damaged at slot %s, within what had been synced: %s; %s"
+    return "the log in %s is damaged at slot %s, which was already synced: %s; %s"
         .formatted(db.path(), slot, what, Mend.REPLACE);
   }
 

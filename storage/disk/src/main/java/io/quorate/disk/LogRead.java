@@ -79,7 +79,8 @@ final class LogRead implements LogFiles.SlotVisitor {
       bytes += entry.sizeBytes() - (frame == null ? 0 : frame.length);
       return take(entry);
     }
-    return damaged(slot, copy, problem == null ? "it is not what was written" : problem);
+    return damaged(
+        slot, copy, problem == null ? "the entry does not match its header copy" : problem);
   }
 
   private boolean take(Entry entry) {

@@ -64,7 +64,7 @@ final class SnapshotFile {
       if (Bytes.getLong(trailer, 8) != MAGIC
           || manifestBytes < 0
           || manifestBytes > Math.min(MANIFEST_BYTES_MAX, length - TRAILER_BYTES)) {
-        throw new DamagedSnapshot(path + " does not end as a snapshot does");
+        throw new DamagedSnapshot(path + " has no valid snapshot trailer");
       }
       byte[] manifest = new byte[manifestBytes];
       file.seek(length - TRAILER_BYTES - manifestBytes);
@@ -75,7 +75,8 @@ final class SnapshotFile {
       SnapshotRef ref = decode(path, manifest);
       if (blockAt(blocksOf(ref.sizeBytes()), ref.sizeBytes()) + manifestBytes + TRAILER_BYTES
           != length) {
-        throw new DamagedSnapshot(path + " has " + length + " bytes, which does not fit " + ref);
+        throw new DamagedSnapshot(
+            path + " has " + length + " bytes, which does not match the size of " + ref);
       }
       return ref;
     }
@@ -98,7 +99,7 @@ final class SnapshotFile {
     byte[] block = new byte[length];
     file.seek(number * (BLOCK_BYTES + BLOCK_HEADER_BYTES));
     if (file.length() - file.getFilePointer() < BLOCK_HEADER_BYTES + length) {
-      throw new DamagedSnapshot(path + " ends within block " + number);
+      throw new DamagedSnapshot(path + " is truncated in block " + number);
     }
     file.readFully(header);
     file.readFully(block);
@@ -165,7 +166,7 @@ final class SnapshotFile {
     int format = in.readInt();
     if (format != FORMAT) {
       throw new DamagedSnapshot(
-          path + " has snapshot format " + format + ", this release reads " + FORMAT);
+          path + " has snapshot format " + format + ", but this release reads format " + FORMAT);
     }
     String id = new String(readBytes(in), StandardCharsets.UTF_8);
     long slot = in.readLong();

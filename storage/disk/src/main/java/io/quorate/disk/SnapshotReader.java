@@ -52,7 +52,7 @@ final class SnapshotReader extends BlockInputStream {
     }
     if (nextBlock == SnapshotFile.blocksOf(snapshot.sizeBytes())) {
       if (!Arrays.equals(digest.digest(), snapshot.sha256())) {
-        throw new SnapshotFile.DamagedSnapshot("hash of " + snapshot + " in " + path + " differs");
+        throw new SnapshotFile.DamagedSnapshot("hash mismatch for " + snapshot + " in " + path);
       }
       ended = true;
       onEnd.run();

@@ -55,7 +55,7 @@ record TailVerdict(
     }
     if (!claim.hardStateKnown()) {
       throw new StorageFault(
-          "the log lost its end and with it what this replica voted for; " + Mend.REPLACE);
+          "the tail of the log was lost, including this replica's vote; " + Mend.REPLACE);
     }
     boolean whole = claim.slot() >= base.slot() && claim.hash().equals(hashAtWitness);
     long keep = whole ? claim.slot() : last;

@@ -106,7 +106,7 @@ final class DamagedSegmentsTest extends LogScene {
     Files.move(first, first.resolveSibling("\ufffd\ufffd-0a0b0c0d.segment"));
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("name cannot be read")
+        .hasMessageContaining("invalid file name")
         .hasMessageContaining("set LC_ALL=C.UTF-8");
   }
 
@@ -119,7 +119,7 @@ final class DamagedSegmentsTest extends LogScene {
       assertThatThrownBy(this::reopen)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(path.toString())
-          .hasMessageContaining("behind group 8 is lost")
+          .hasMessageContaining("after write group 8 is lost")
           .hasMessageContaining("leave this replica stopped");
     }
   }
@@ -183,7 +183,7 @@ final class DamagedSegmentsTest extends LogScene {
       if (i < all.size() - 1) {
         assertThatThrownBy(this::reopen)
             .isInstanceOf(StorageFault.class)
-            .hasMessageContaining("it is missing");
+            .hasMessageContaining("the entry is missing");
       } else {
         Found found = reopen();
         assertThat(found.certain()).isFalse();

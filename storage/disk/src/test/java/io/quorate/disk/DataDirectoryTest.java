@@ -60,8 +60,9 @@ final class DataDirectoryTest {
     DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "raft").close();
     assertThatThrownBy(() -> DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "vsr"))
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining(path() + " was made with backend = raft, the configuration says vsr")
-        .hasMessageContaining("put back backend = raft");
+        .hasMessageContaining(
+            path() + " was created with backend = raft, but the configuration has backend = vsr")
+        .hasMessageContaining("set backend = raft");
     try (DataDirectory again = DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "raft")) {
       assertThat(again.identity().backend()).isEqualTo("raft");
     }
@@ -101,7 +102,7 @@ final class DataDirectoryTest {
     Path file = Files.createFile(temporary.resolve("data"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining(file + " is a file; name another data directory");
+        .hasMessageContaining(file + " is a file; choose another data directory");
   }
 
   @Test
@@ -138,7 +139,7 @@ final class DataDirectoryTest {
     Files.writeString(identity, Files.readString(identity).replace("format=1", "format=2"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("has format 2, this release reads format 1");
+        .hasMessageContaining("format version 2 (this release reads version 1)");
   }
 
   @Test
@@ -147,6 +148,6 @@ final class DataDirectoryTest {
     Files.delete(path().resolve("identity"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("holds a log but no file \"identity\"");
+        .hasMessageContaining("contains a log but no \"identity\" file");
   }
 }

@@ -227,7 +227,7 @@ final class DiskSnapshotStoreTest {
         SnapshotRef remote = ref(id, 1, new byte[] {1});
         assertThatThrownBy(() -> storage.snapshots().receive(remote, 0, new byte[] {1}))
             .isInstanceOf(StorageFault.class)
-            .hasMessageContaining("cannot name a snapshot");
+            .hasMessageContaining("invalid snapshot id");
         assertThatThrownBy(() -> storage.snapshots().readChunk(remote, 0, 1))
             .isInstanceOf(StorageFault.class);
       }
@@ -240,6 +240,6 @@ final class DiskSnapshotStoreTest {
     storage.close();
     assertThatThrownBy(() -> storage.snapshots().list())
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("are closed");
+        .hasMessageContaining("is closed");
   }
 }

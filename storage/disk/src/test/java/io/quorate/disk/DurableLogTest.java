@@ -106,7 +106,7 @@ class DurableLogTest {
     try (DiskStorage storage = Disks.open(temporary, kind())) {
       assertThatThrownBy(() -> append(storage.log(), 1, 1))
           .isInstanceOf(InvariantViolation.class)
-          .hasMessageContaining("before recovered");
+          .hasMessageContaining("before recover()");
       assertThatThrownBy(() -> storage.log().read(1, 1, 1)).isInstanceOf(InvariantViolation.class);
     }
   }

@@ -120,7 +120,7 @@ final class FullDiskTest {
         DurableWrite large = other.append(List.of(other.random(1, 2 << 20)));
         assertThatThrownBy(() -> storage.log().write(List.of(large)))
             .isInstanceOf(NoSpace.class)
-            .hasMessageContaining("is full: free some space");
+            .hasMessageContaining("is full; free some space");
         vote(storage.log(), log, 101); // that write left nothing behind
       }
       try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {

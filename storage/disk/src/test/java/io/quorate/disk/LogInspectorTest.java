@@ -65,7 +65,7 @@ class LogInspectorTest {
         .contains("base: slot 20, epoch 3, hash " + log.base().hash())
         .contains("slot 21 epoch 3 COMMANDS count ")
         .contains("hash " + log.lastHash() + " ok")
-        .contains("marker: group 2 at slot 45 was synced; the log has group 2")
+        .contains("sync marker: write group 2, slot 45; the log ends at write group 2")
         .contains("snapshot " + snapshot.id() + " slot 20 ");
     assertThat(found.text().lines().filter(line -> line.startsWith("slot "))).hasSize(25);
     // Looking changes nothing.
@@ -104,8 +104,8 @@ class LogInspectorTest {
     assertThat(found.verdict().sound()).isFalse();
     assertThat(found.verdict().text())
         .isEqualTo(
-            "slots 21 to 45, but the sync marker is unreadable: this node neither votes nor leads"
-                + " until it has back from the others what it had");
+            "slots 21 to 45, but the sync marker is unreadable. This node will not "
+                + "vote or lead until it has recovered its log from the other replicas");
   }
 
   @Test

@@ -33,8 +33,8 @@ final class LogOfAnotherKindTest {
   private String sentence() {
     return "the log in "
         + temporary.resolve("log")
-        + " is kept in RocksDB, which is not on the class path: add the artifact"
-        + " io.quorate:quorate-storage-rocksdb";
+        + " requires RocksDB, which is not on the class path; add the artifact "
+        + "io.quorate:quorate-storage-rocksdb";
   }
 
   /** A replica's folder as a release wrote it. */

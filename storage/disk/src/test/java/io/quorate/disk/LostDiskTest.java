@@ -60,7 +60,7 @@ final class LostDiskTest {
 
     assertThatThrownBy(this::replace)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("holds files of a replica (identity, log");
+        .hasMessageContaining("already contains replica files (identity, log");
   }
 
   @Test
@@ -85,7 +85,7 @@ final class LostDiskTest {
               () -> DiskStorage.open(volume, GROUP, NODE, "vsr", LogOptions.DEFAULT).close())
           .as("%s files were moved", moved)
           .isInstanceOf(StorageFault.class)
-          .hasMessageContaining("run quorate recover --amnesia once more");
+          .hasMessageContaining("run quorate recover --amnesia or quorate admin restore again");
       replace();
       assertThatItIsWhole();
     }

@@ -194,7 +194,7 @@ class LostEndTest extends LogScene {
     DurableFiles.delete(path.resolve("log"));
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("is gone")
+        .hasMessageContaining("is missing")
         .hasMessageContaining("keep the directory and leave this replica stopped");
   }
 
@@ -211,7 +211,7 @@ class LostEndTest extends LogScene {
     path = other;
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("made for another data directory");
+        .hasMessageContaining("belongs to another data directory");
   }
 
   /** The truncation was synced, then lost: what it removed does not come back. */

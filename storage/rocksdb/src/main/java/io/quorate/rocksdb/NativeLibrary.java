@@ -58,9 +58,9 @@ final class NativeLibrary {
       RocksDB.loadLibrary();
     } catch (UnsatisfiedLinkError | RuntimeException e) {
       failure =
-          ("RocksDB's native code cannot be loaded from %s or %s (%s): let this process write and"
-                  + " execute files in one of them, or name a folder where it can with"
-                  + " -Djava.io.tmpdir")
+          ("cannot load RocksDB's native library from %s or %s (%s); allow this "
+                  + "process to write and execute files in one of them, or set "
+                  + "-Djava.io.tmpdir to such a directory")
               .formatted(System.getProperty("java.io.tmpdir"), beside, e.getMessage());
       throw new StorageFault(failure, e);
     }
@@ -126,7 +126,7 @@ final class NativeLibrary {
     Files.delete(mine);
     String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
     if (!ours || !permissions.endsWith("------")) {
-      throw new IOException(directory + " is open to others");
+      throw new IOException(directory + " is accessible to other users");
     }
     return directory;
   }

@@ -279,7 +279,7 @@ final class RocksFiles implements LogFiles {
       return null;
     }
     return this.<byte @Nullable []>guarded(
-        "read the copy of an entry",
+        "read a header copy or repaired entry",
         () -> {
           try {
             return db.get(family, key);
@@ -299,7 +299,7 @@ final class RocksFiles implements LogFiles {
       // An iterator stops at the first corrupt block, so start a new one after that block.
       @Nullable Damage damage = visitUntilDamage(walk.next, through, ahead, walk);
       if (damage == null) {
-        walk.skip(through, "it is missing");
+        walk.skip(through, "the entry is missing");
       } else {
         walk.skip(damage.lastSlot(), damage.cause());
       }
@@ -319,7 +319,7 @@ final class RocksFiles implements LogFiles {
 
     @Override
     public boolean visit(long slot, byte[] frame) {
-      skip(slot - 1, "it is missing, the next one is slot " + slot);
+      skip(slot - 1, "the entry is missing (the next one is at slot " + slot + ")");
       if (!stopped) {
         next = slot + 1;
         stopped = !visitor.visit(slot, frame, null);
@@ -425,7 +425,7 @@ final class RocksFiles implements LogFiles {
   /** Returns the size of the memtables. Flushing them needs this much additional disk space. */
   private long unflushed() {
     return guarded(
-        "see how much room there is",
+        "check the free space",
         () -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
 
@@ -518,7 +518,7 @@ final class RocksFiles implements LogFiles {
             if (RocksMend.isFull(e)) {
               // The database now rejects all writes, including this group, until it is reopened.
               // Retrying is harmless, and reads still work.
-              throw new NoSpace("the disk of %s is full: %s".formatted(path, Mend.SPACE), e);
+              throw new NoSpace("the disk of %s is full; %s".formatted(path, Mend.SPACE), e);
             }
             throw e;
           }
@@ -528,7 +528,7 @@ final class RocksFiles implements LogFiles {
 
   private static ColumnFamilyHandle writable(@Nullable ColumnFamilyHandle family) {
     if (family == null) {
-      throw new IllegalStateException("the log was opened to be looked at");
+      throw new IllegalStateException("the log was opened read-only");
     }
     return family;
   }

@@ -121,7 +121,7 @@ public final class RocksState implements AutoCloseable {
 
   /** Sets the value of a key. The key must not be empty. */
   public void put(byte[] key, byte[] value) {
-    Objects.requireNonNull(value, "the value is null: delete the key instead");
+    Objects.requireNonNull(value, "the value must not be null; use delete() to remove a key");
     change(PUT, checked(key), value);
     table.put(key, value);
   }
@@ -208,10 +208,13 @@ public final class RocksState implements AutoCloseable {
       if (MessageDigest.isEqual(wanted, table.get(MARK))) {
         return true;
       }
-      LOG.debug("{} has later changes in it: the snapshot is read", copy);
+      LOG.debug("checkpoint {} contains later changes; restoring from the snapshot", copy);
       table.close();
     } catch (IOException | StorageFault | IOError e) {
-      LOG.warn("{} cannot be used, the snapshot is read instead: {}", copy, e.getMessage());
+      LOG.warn(
+          "cannot use checkpoint {}, restoring from the snapshot instead: {}",
+          copy,
+          e.getMessage());
       table.close();
     }
     folder.drop(copy);

@@ -91,7 +91,7 @@ final class StateFolder implements AutoCloseable {
     for (Path other : DurableFiles.list(path)) {
       if (!other.endsWith("lost+found")) {
         throw new StorageFault(
-            "%s is no folder of a state, it holds %s: name an empty or a new one"
+            "%s is not a state directory: it contains %s. Use an empty or new directory"
                 .formatted(path, other.getFileName()));
       }
     }
@@ -115,8 +115,7 @@ final class StateFolder implements AutoCloseable {
 
   private static StorageFault inUse(Path path, String by) {
     return new StorageFault(
-        "the state in %s is in use by %s: each replica needs a folder of its own"
-            .formatted(path, by));
+        "the state in %s is in use by %s; give each replica its own directory".formatted(path, by));
   }
 
   private void clearMaking() throws IOException {
@@ -183,7 +182,8 @@ final class StateFolder implements AutoCloseable {
       }
       return copy;
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.warn("no copy of the state is kept, a restart will read its snapshot: {}", e.toString());
+      LOG.warn(
+          "failed to create a checkpoint, so a restart will read the snapshot: {}", e.toString());
       return null;
     }
   }
@@ -242,7 +242,7 @@ final class StateFolder implements AutoCloseable {
     try {
       DurableFiles.delete(copy);
     } catch (IOException e) {
-      LOG.debug("{} is left behind", copy, e);
+      LOG.debug("failed to delete {}", copy, e);
     }
   }
 
@@ -254,7 +254,7 @@ final class StateFolder implements AutoCloseable {
         try {
           lock.close();
         } catch (IOException e) {
-          LOG.debug("the lock of {} could not be released", path, e);
+          LOG.debug("failed to release the lock on {}", path, e);
         }
       }
     }

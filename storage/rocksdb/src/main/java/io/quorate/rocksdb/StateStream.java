@@ -69,8 +69,9 @@ final class StateStream {
       in = new DataInputStream(new BufferedInputStream(from, BUFFER_BYTES));
       if (in.readLong() != MAGIC) {
         throw new IOException(
-            "the snapshot does not hold what a RocksState wrote: restore it with the state machine"
-                + " that wrote it, or raise version() and read the old content in restore()");
+            "the snapshot was not written by a RocksState; restore it with the state "
+                + "machine that wrote it, or increase version() and read the old format in "
+                + "restore()");
       }
       digest = exactly(DIGEST_BYTES);
     }
@@ -102,7 +103,7 @@ final class StateStream {
     private byte[] exactly(int length) throws IOException {
       byte[] bytes = in.readNBytes(Math.max(0, length));
       if (bytes.length != length) {
-        throw new EOFException("the state in the snapshot is cut off");
+        throw new EOFException("the snapshot is truncated");
       }
       return bytes;
     }

@@ -143,7 +143,8 @@ final class StateTable implements AutoCloseable {
 
   private static String mend(RocksDBException e) {
     return RocksMend.isDamage(e)
-        ? "delete the folder above it and restart: the state comes back from snapshot and log"
+        ? "delete its parent directory and restart; the state will be rebuilt from "
+            + "the snapshot and log"
         : RocksMend.of(e);
   }
 
@@ -195,7 +196,7 @@ final class StateTable implements AutoCloseable {
     boolean more = true;
     for (at.seek(from); more && at.isValid(); at.next()) {
       if (closing) {
-        throw failure("read", "it is closed, or replaced by a newer one", null);
+        throw failure("read", "it is closed, or was replaced by a snapshot", null);
       }
       more = visitor.visit(at.key(), at.value());
     }
@@ -278,7 +279,7 @@ final class StateTable implements AutoCloseable {
   /** Passes the current files to the copier, with file deletion disabled until it returns. */
   void copy(Copier copier) throws IOException {
     if (!isFlushed()) {
-      throw new IOException("the disk did not take the state in " + path + " in time");
+      throw new IOException("timed out flushing the state in " + path);
     }
     IOException failed =
         this.<@Nullable IOException>guarded(

@@ -93,7 +93,7 @@ final class DamagedLogTest extends LogScene {
       assertThatThrownBy(this::reopen)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(path.toString())
-          .hasMessageContaining("is damaged behind change")
+          .hasMessageContaining("is damaged after sequence number")
           .hasMessageContaining("leave this replica stopped");
       DurableFiles.delete(path);
     }
@@ -306,7 +306,7 @@ final class DamagedLogTest extends LogScene {
     Files.write(path.resolve("marker"), old);
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("is damaged behind change");
+        .hasMessageContaining("is damaged after sequence number");
     DurableFiles.delete(sound);
   }
 

@@ -96,14 +96,14 @@ final class RocksLogTest {
       assertThatThrownBy(() -> Disks.open(path, LogKind.ROCKSDB))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(
-              "was made with disk.log = segments, the configuration says rocksdb, which cannot"
-                  + " read it: put back disk.log = segments");
+              "was created with disk.log = segments, but the configuration has disk.log "
+                  + "= rocksdb; set disk.log = segments");
       assertThat(reopen().entries()).isEqualTo(3);
       Path other = Disks.fresh();
       Disks.open(other, LogKind.ROCKSDB).close();
       assertThatThrownBy(() -> Disks.open(other, LogKind.SEGMENTS))
           .isInstanceOf(StorageFault.class)
-          .hasMessageContaining("was made with disk.log = rocksdb");
+          .hasMessageContaining("was created with disk.log = rocksdb");
       DurableFiles.delete(other);
     }
 

@@ -251,7 +251,7 @@ final class RocksStateTest {
       }
       assertThatThrownBy(() -> restore(other, new byte[100]))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("does not hold what a RocksState wrote");
+          .hasMessageContaining("was not written by a RocksState");
       restore(other, snapshot);
       assertThat(entries(other)).containsExactly("x=1");
     }
@@ -296,7 +296,7 @@ final class RocksStateTest {
     Files.writeString(letter, "dear");
     assertThatThrownBy(() -> open("home"))
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("it holds letter");
+        .hasMessageContaining("it contains letter");
     assertThat(letter).hasContent("dear");
   }
 

@@ -96,7 +96,8 @@ public final class S3Effects implements EffectHandler {
     try {
       there = await(client.headObject(headOf(wanted)));
     } catch (S3Exception e) {
-      throw new IOException("what was there before cannot be looked at: " + e.getMessage(), e);
+      throw new IOException(
+          "cannot read the metadata of the existing object: " + e.getMessage(), e);
     }
     // Metadata travels in HTTP headers, and a proxy may change the case of their names.
     Map<String, String> metadata = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -104,11 +105,12 @@ public final class S3Effects implements EffectHandler {
     String creator = metadata.get(EFFECT);
     if (!effect.equals(creator)) {
       throw new GivenUp(
-          "%s in bucket %s is there already, by %s: move it away, or leave the effect"
+          ("%s already exists in bucket %s, created by %s; move the object, or "
+                  + "discard the effect")
               .formatted(
                   wanted.key(),
                   wanted.bucket(),
-                  creator == null ? "somebody else" : "the effect " + creator));
+                  creator == null ? "another writer" : "effect " + creator));
     }
   }
 

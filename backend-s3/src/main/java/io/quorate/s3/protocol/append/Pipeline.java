@@ -113,13 +113,15 @@ public final class Pipeline {
   public void add(Entry entry, Now now, Effects out) {
     Check.that(
         !closed && sealedAt == Long.MAX_VALUE,
-        "slot %s behind the seal at %s",
+        "cannot add slot %s: the pipeline is closed or sealed at slot %s",
         entry.slot(),
         sealedAt);
     Slot last = inFlight.peekLast();
     Check.that(
-        last == null || entry.slot() == last.slot + 1, "slot %s is not the next one", entry.slot());
-    Check.that(entry.epoch() == epoch, "entry of epoch %s in %s", entry.epoch(), epoch);
+        last == null || entry.slot() == last.slot + 1,
+        "slot %s does not follow the last in-flight slot",
+        entry.slot());
+    Check.that(entry.epoch() == epoch, "entry has epoch %s, expected %s", entry.epoch(), epoch);
     Slot slot =
         new Slot(
             entry.slot(),
@@ -295,15 +297,15 @@ public final class Pipeline {
         leader.onSeal(now, out);
         return;
       }
-      what = "object " + slot.key + " holds other data than the owner of its epoch wrote";
+      what = "object " + slot.key + " differs from the data that the leader of its epoch wrote";
     } catch (CorruptObject e) {
       what = String.valueOf(e.getMessage());
     }
     out.halt(
         what
-            + "; only this replica may write there: find out who else writes below "
+            + ". Only this replica may write that key. Stop any other writer under "
             + site.keys().prefix()
-            + ", bring the object back from the bucket's versions, then restart");
+            + ", restore the object from the bucket's version history, then restart");
   }
 
   private void becomeDurable(Slot slot, Now now, Effects out) {

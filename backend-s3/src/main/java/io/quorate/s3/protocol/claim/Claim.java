@@ -95,7 +95,7 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
     }
     Check.that(
         log.committed().slot() + 1 >= basis.open().start(),
-        "the log is known to slot %s only, epoch %s begins at %s",
+        "the log was read only up to slot %s, but epoch %s starts at slot %s",
         log.committed().slot(),
         basis.epoch(),
         basis.open().start());
@@ -164,8 +164,8 @@ public final class Claim implements SealVolley.Sealer, Replacement.Author {
           if (view.isCurrent(basis)) {
             effects.halt(
                 what
-                    + ", although the root counts it as part of the log; bring the object back from"
-                    + " the bucket's versions, then restart");
+                    + ", but the root includes it in the log; restore the object from the "
+                    + "bucket's version history, then restart");
           } else {
             lose(then, effects);
           }

@@ -181,7 +181,7 @@ final class SealVolley {
       }
       if (!log.committed().linksTo(entry)) {
         stopped = true;
-        sealer.onMismatch("object " + next.key + " does not continue the log", now, out);
+        sealer.onMismatch("object " + next.key + " does not link to the previous entry", now, out);
         return;
       }
       log.appendCommitted(entry, out);

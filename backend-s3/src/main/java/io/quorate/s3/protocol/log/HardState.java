@@ -40,8 +40,8 @@ public record HardState(UUID group, long version, UUID nonce, long epoch) {
     var in = new ByteReader<>(bytes, Errors.of("the hard state", InvariantViolation::new));
     Check.that(
         bytes.length == BYTES && in.getByte() == FORMAT && Checksums.endsWithCrc32c(bytes),
-        "what this replica remembers of its root is damaged: remove its data directory, the log is"
-            + " in the bucket");
+        "the local hard state is corrupt; remove this replica's data directory "
+            + "(the log is safe in the bucket)");
     return new HardState(in.getUuid(), in.getLong(), in.getUuid(), in.getLong());
   }
 }

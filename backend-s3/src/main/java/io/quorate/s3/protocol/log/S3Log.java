@@ -43,7 +43,7 @@ public final class S3Log {
   public void reset(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > committed.slot(),
-        "%s is not ahead of commit %s",
+        "%s is not ahead of commit slot %s",
         snapshot,
         committed.slot());
     committed = LogMark.behind(snapshot);
@@ -89,7 +89,7 @@ public final class S3Log {
   public void commitTo(long slot, Effects out) {
     Check.that(
         slot >= committed.slot() && slot <= head.slot(),
-        "commit %s, was %s, head %s",
+        "cannot commit slot %s: commit slot is %s, last slot is %s",
         slot,
         committed.slot(),
         head.slot());
@@ -97,7 +97,7 @@ public final class S3Log {
       return;
     }
     Entry last = tail.get(slot);
-    Check.that(last != null, "committed slot %s is not in the window", slot);
+    Check.that(last != null, "committed slot %s is not in memory", slot);
     if (last != null) {
       committed = LogMark.behind(last);
       out.commit(slot);
@@ -108,7 +108,7 @@ public final class S3Log {
   public void appendCommitted(Entry entry, Effects out) {
     Check.that(
         head.slot() == committed.slot(),
-        "%s comes from elsewhere, but slots up to %s are of this leader",
+        "cannot append committed %s: local slots up to %s are uncommitted",
         entry,
         head.slot());
     append(entry);
@@ -128,7 +128,7 @@ public final class S3Log {
   public void appliedTo(long slot) {
     Check.that(
         slot >= applied && slot <= committed.slot(),
-        "applied %s, was %s, commit %s",
+        "invalid applied slot %s: previously %s, commit slot %s",
         slot,
         applied,
         committed.slot());

@@ -212,7 +212,7 @@ public final class Registry {
         new ObjectRequest.List(site.keys().nodes(), continuation),
         (result, sentNanos, then, effects) -> {
           if (!(result instanceof ObjectResult.Listed listed)) {
-            throw new IllegalStateException("a list was answered with " + result);
+            throw new IllegalStateException("unexpected response to a LIST request: " + result);
           }
           for (ObjectResult.Item item : listed.items()) {
             NodeId node = site.keys().registered(item.key());
@@ -320,7 +320,7 @@ public final class Registry {
         1,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Deleted) {
-            effects.trace(new Trace.Noted("s3 members", node + " was not heard for long"));
+            effects.trace(new Trace.Noted("s3 members", "removed inactive member " + node));
             roster.remove(node);
             roster.update(then, effects);
           }

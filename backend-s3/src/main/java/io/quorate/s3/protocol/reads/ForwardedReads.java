@@ -66,7 +66,7 @@ public final class ForwardedReads {
   /** Completes the reads covered by the outstanding request. */
   public void onReply(NodeId from, S3Message.ReadIndexReply reply, Now now, Effects out) {
     if (asked.isEmpty() || reply.requestId() != requestId) {
-      out.trace(new Trace.Ignored(from, reply.name(), "the question was repeated or given up"));
+      out.trace(new Trace.Ignored(from, reply.name(), "the request was retried or abandoned"));
       return;
     }
     for (Waiting read : asked) {

@@ -60,7 +60,9 @@ public final class FreshReads {
             read.readId,
             Refusal.of(
                 RefusalCode.NOT_READY,
-                "reading the bucket took " + age / 1_000_000 + " ms, longer than the bound"));
+                "reading the bucket took "
+                    + age / 1_000_000
+                    + " ms, which exceeds the staleness bound"));
       }
     }
     waiting.clear();
@@ -72,7 +74,7 @@ public final class FreshReads {
     while (late < waiting.size() && waiting.get(late).untilNanos <= now.monotonicNanos()) {
       out.rejectRead(
           waiting.get(late).readId,
-          Refusal.of(RefusalCode.NOT_READY, "the bucket was not read in time"));
+          Refusal.of(RefusalCode.NOT_READY, "timed out reading the log from the bucket"));
       late++;
     }
     waiting.subList(0, late).clear();

@@ -197,7 +197,7 @@ public final class Requests {
   public void onDone(long id, ObjectResult result, Now now, Effects out) {
     Pending done = pending.remove(id);
     if (done == null) {
-      out.trace(new Trace.Noted("s3 request", "nobody asked for answer " + id));
+      out.trace(new Trace.Noted("s3 request", "ignoring the response to unknown request " + id));
       return;
     }
     if (isDefinite(result)) {
@@ -212,10 +212,10 @@ public final class Requests {
     String seen =
         switch (result) {
           case ObjectResult.Refused refused ->
-              "the store refuses " + request.key() + ": " + refused.what();
+              "the store rejected the request for " + request.key() + ": " + refused.what();
           case ObjectResult.Unclear unclear ->
-              "no clear answer about " + request.key() + ": " + unclear.what();
-          case ObjectResult.Throttled throttled -> "the store asks for less load";
+              "the request for " + request.key() + " has an unknown outcome: " + unclear.what();
+          case ObjectResult.Throttled throttled -> "the store is throttling requests";
           default -> null;
         };
     boolean news =

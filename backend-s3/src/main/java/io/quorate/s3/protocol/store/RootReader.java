@@ -175,8 +175,8 @@ public final class RootReader {
     } catch (CorruptObject e) {
       haltIfConfirmed(
           e.getMessage()
-              + "; the root is the one object that all others hang on: bring back its newest"
-              + " version from the bucket's versions, or correct quorate.s3.prefix",
+              + ". The group cannot run without its root; restore the latest root from the "
+              + "bucket's version history, or correct quorate.s3.prefix",
           sentNanos,
           out);
       return false;
@@ -188,7 +188,7 @@ public final class RootReader {
         yield true;
       }
       case RootView.Verdict.Late late -> {
-        out.trace(new Trace.Noted("s3 root", "an earlier read was answered late"));
+        out.trace(new Trace.Noted("s3 root", "ignoring a stale response to an earlier read"));
         yield false;
       }
       case RootView.Verdict.Fault fault -> {
@@ -202,10 +202,9 @@ public final class RootReader {
     if (atSend.version() > 0) {
       haltIfConfirmed(
           site.keys().root()
-              + " is gone, this replica has seen version "
+              + " is missing, but this replica has seen version "
               + atSend.version()
-              + ": bring the bucket's newest state back, or set bucket and quorate.s3.prefix"
-              + " right",
+              + "; restore the bucket's latest state, or correct the bucket and quorate.s3.prefix",
           sentNanos,
           out);
       return false;
@@ -217,7 +216,7 @@ public final class RootReader {
     if (doubt.isConfirmed(why, sentNanos)) {
       out.halt(why);
     } else {
-      requests.noteTrouble("it is asked again whether " + why, out);
+      requests.noteTrouble("retrying to confirm this error: " + why, out);
     }
   }
 }

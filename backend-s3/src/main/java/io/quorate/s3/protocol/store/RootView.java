@@ -62,7 +62,7 @@ public final class RootView {
   public Root known() {
     Root present = root;
     if (present == null) {
-      throw new IllegalStateException("no root was read yet");
+      throw new IllegalStateException("the root has not been read yet");
     }
     return present;
   }
@@ -100,7 +100,11 @@ public final class RootView {
     if (before != null
         && (found.epoch() < before.epoch() || found.truncateSlot() < before.truncateSlot())) {
       return new Verdict.Fault(
-          keys.root() + " version " + found.version() + " goes back behind " + before.version());
+          keys.root()
+              + " version "
+              + found.version()
+              + " has a lower epoch or watermark than version "
+              + before.version());
     }
     root = found;
     etag = foundEtag;
@@ -111,25 +115,25 @@ public final class RootView {
   private @Nullable String fault(Root found, HardState atSend) {
     if (floor.version() > 0 && !found.group().equals(floor.group())) {
       return keys.root()
-          + " belongs to another group of this name, "
+          + " belongs to another group with the same name (id "
           + found.group()
-          + ", this replica to "
+          + ", expected "
           + floor.group()
-          + "; set quorate.s3.prefix or the bucket right, or remove this replica's data directory"
-          + " if it is to join the group in the bucket";
+          + "). Correct quorate.s3.prefix or the bucket, or remove this replica's data "
+          + "directory to join the group in the bucket";
     }
     boolean fork = found.version() == atSend.version() && !found.nonce().equals(atSend.nonce());
     if (found.version() < atSend.version() || (atSend.version() > 0 && fork)) {
       return keys.root()
-          + " went back to version "
+          + " was rolled back to version "
           + found.version()
-          + ", this replica has seen version "
+          + ", but this replica has seen version "
           + atSend.version()
-          + ": the bucket was restored from a copy; bring its newest state back, or remove the data"
-          + " directories of all replicas to accept what the copy has lost";
+          + ". The bucket was restored from an older copy. Restore its latest state, "
+          + "or remove the data directories of all replicas to accept the data loss";
     }
     if (found.state() == Root.State.TOMBSTONE) {
-      return keys.root() + " says that this group was destroyed; choose another group or prefix";
+      return keys.root() + " marks this group as destroyed; choose another group or prefix";
     }
     return null;
   }

@@ -242,7 +242,7 @@ public final class Puller {
       }
       Entry entry = data.entry();
       if (!log.committed().linksTo(entry)) {
-        String what = "does not continue the log that this replica has";
+        String what = "does not link to this replica's log";
         decideAfterRoot(fetched, Finding.DAMAGE, what, now, out);
         return false;
       }
@@ -306,10 +306,10 @@ public final class Puller {
         (finding == Finding.DAMAGE && what.contains(fetched.key)
                 ? what
                 : "object " + fetched.key + " " + what)
-            + ", although root version "
+            + ", but root version "
             + root.version()
-            + " counts it as part of the log; bring the object back from the bucket's versions,"
-            + " then restart");
+            + " includes it in the log; restore the object from the bucket's version "
+            + "history, then restart");
   }
 
   private void fetchLater(Now now) {
@@ -390,12 +390,13 @@ public final class Puller {
           }
           stop();
           effects.halt(
-              "the newest snapshot of this replica ends with slot "
+              "the local snapshot at slot "
                   + mark.slot()
-                  + ", which is not what "
+                  + " does not match "
                   + key
-                  + " holds: this data directory belongs to another log, or the bucket has lost"
-                  + " objects; remove this replica's data directory if the bucket is right");
+                  + ". Either the data directory belongs to another log, or the bucket has "
+                  + "lost objects. If the bucket is correct, remove this replica's data "
+                  + "directory");
         },
         now,
         out);

@@ -98,8 +98,8 @@ public final class SnapshotDownload {
       active = false;
       out.halt(
           site.keys().root()
-              + " names no snapshot, but this replica needs slots below its first one; bring the"
-              + " root's newest version back");
+              + " references no snapshot, but this replica needs slots that were "
+              + "truncated; restore the latest version of the root");
       return;
     }
     place = chosen;
@@ -264,9 +264,10 @@ public final class SnapshotDownload {
         active = false;
         out.halt(
             what
-                + ", although root version "
+                + ", but root version "
                 + root.version()
-                + " needs it; bring the object back from the bucket's versions, then restart");
+                + " references it; restore the object from the bucket's version history, then"
+                + " restart");
         return;
       }
     }

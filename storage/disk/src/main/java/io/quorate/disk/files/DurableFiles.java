@@ -82,7 +82,7 @@ public final class DurableFiles {
   private static Path directoryOf(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null) {
-      throw new IllegalArgumentException(file + " is in no directory");
+      throw new IllegalArgumentException(file + " has no parent directory");
     }
     return directory;
   }

@@ -15,11 +15,12 @@ public final class Mend {
    * message states this condition, and {@code docs/operating.md} explains it.
    */
   public static final String REPLACE =
-      "keep the directory and leave this replica stopped; the group goes on while a majority of all"
-          + " its members runs. With its directory emptied it may start only after, while it was"
-          + " stopped, a write succeeded and then 'quorate status' showed all other members up,"
-          + " behind one leader in one epoch, without lag; else acknowledged commands can be lost."
-          + " See 'A replica whose files are lost or damaged' in docs/operating.md";
+      "keep the directory and leave this replica stopped. The group stays "
+          + "available while a majority of its members is running. Starting with an "
+          + "empty directory can lose acknowledged commands. It is safe only if, while "
+          + "this replica was stopped, a write succeeded and 'quorate status' then "
+          + "showed all other members up, with the same leader and epoch and no lag. "
+          + "See 'A replica whose files are lost or damaged' in docs/operating.md";
 
   /** The fix for a full disk. */
   public static final String SPACE = "free some space on the disk and restart";

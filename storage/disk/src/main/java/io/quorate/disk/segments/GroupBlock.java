@@ -243,7 +243,8 @@ final class GroupBlock {
     }
     if (Bytes.getInt(bytes, 8) != FORMAT) {
       throw new StorageFault(
-          "%s has segment format %s, this release reads %s: use the release that wrote it"
+          ("%s has segment format %s, but this release reads format %s; use the "
+                  + "release that wrote it")
               .formatted(window.path(), Bytes.getInt(bytes, 8), FORMAT));
     }
     GroupBlock block = new GroupBlock(bytes);

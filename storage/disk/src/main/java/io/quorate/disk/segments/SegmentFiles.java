@@ -37,7 +37,7 @@ public final class SegmentFiles implements LogFiles {
   private static final int SPAN_BYTES = 256 << 10;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int BUFFER_BYTES_KEPT = 8 << 20;
-  private static final String MISSING = "it is missing";
+  private static final String MISSING = "the entry is missing";
 
   /** An I/O operation. */
   private interface Call<T extends @Nullable Object> {
@@ -161,7 +161,7 @@ public final class SegmentFiles implements LogFiles {
   @Override
   public byte @Nullable [] header(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read the copy of a header", () -> readable(index.place(slot, /* copy= */ true)));
+        "read a header copy", () -> readable(index.place(slot, /* copy= */ true)));
   }
 
   @Override
@@ -172,13 +172,13 @@ public final class SegmentFiles implements LogFiles {
   @Override
   public byte @Nullable [] mended(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read what was put back", () -> readable(index.mended(slot, /* header= */ false)));
+        "read a repaired entry", () -> readable(index.mended(slot, /* header= */ false)));
   }
 
   @Override
   public byte @Nullable [] mendedHeader(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read what was put back", () -> readable(index.mended(slot, /* header= */ true)));
+        "read a repaired header copy", () -> readable(index.mended(slot, /* header= */ true)));
   }
 
   private byte @Nullable [] read(@Nullable Place place) throws IOException {
@@ -312,7 +312,7 @@ public final class SegmentFiles implements LogFiles {
           place.segment().read(place.offset(), bytes);
         } catch (IOException again) {
           bytes = null;
-          damage = "it cannot be read: " + again.getMessage();
+          damage = "read failed: " + again.getMessage();
         }
       }
       if (!visitor.visit(slot, bytes, bytes == null ? damage : null)) {
@@ -348,7 +348,8 @@ public final class SegmentFiles implements LogFiles {
         () -> {
           if (readOnly || broken) {
             throw new StorageFault(
-                "the log in %s takes no more writes since one failed".formatted(path));
+                "the log in %s rejects writes: it is read-only or an earlier write failed"
+                    .formatted(path));
           }
           SegmentGroup group = new SegmentGroup(index.last());
           if (!filling.fill(group)) {
@@ -448,12 +449,12 @@ public final class SegmentFiles implements LogFiles {
 
   @Override
   public long roomForCommands() {
-    return guarded("see how much room there is", () -> rest(folder.roomForCommands()));
+    return guarded("check the free space", () -> rest(folder.roomForCommands()));
   }
 
   @Override
   public long room() {
-    return guarded("see how much room there is", () -> rest(folder.room()));
+    return guarded("check the free space", () -> rest(folder.room()));
   }
 
   /** Adds the space left in the active segment to {@code beyond}. */
@@ -493,7 +494,7 @@ public final class SegmentFiles implements LogFiles {
     @Nullable Place place = copy ? null : index.mended(slot, /* header= */ false);
     place = place == null ? index.place(slot, copy) : place;
     if (place == null) {
-      throw new IllegalArgumentException("no slot " + slot);
+      throw new IllegalArgumentException("slot " + slot + " is not in the log");
     }
     index.release(place);
     return place;

@@ -119,8 +119,8 @@ final class SegmentFolder {
       Matcher name = SEGMENT.matcher(String.valueOf(file.getFileName()));
       if (!name.matches()) {
         throw new StorageFault(
-            ("the log in %s has a segment whose name cannot be read, %s: set LC_ALL=C.UTF-8 in the"
-                    + " environment of this process, or give the file its name back")
+            ("the log in %s has a segment with an invalid file name, %s; set "
+                    + "LC_ALL=C.UTF-8 for this process, or restore the original name")
                 .formatted(file.getParent(), file.getFileName()));
       }
       return new Name(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2), 16));
@@ -245,7 +245,7 @@ final class SegmentFolder {
         throw e;
       }
       if (!reserved || bytes > RESERVE_BYTES) {
-        throw new NoSpace("the disk of %s is full: free some space there".formatted(path), e);
+        throw new NoSpace("the disk of %s is full; free some space".formatted(path), e);
       }
       reserved = false;
       return new Spare(path.resolve(RESERVE), RESERVE_BYTES);

@@ -43,7 +43,7 @@ final class SegmentGroup implements LogChanges {
     if (frames.isEmpty() || slot != firstSlot + frames.size()) {
       // A gap means that the base moved past the end, so earlier entries are no longer in the log.
       Check.that(
-          frames.isEmpty() || slot > firstSlot + frames.size(), "slot %s is put twice", slot);
+          frames.isEmpty() || slot > firstSlot + frames.size(), "slot %s was added twice", slot);
       frames.clear();
       copies.clear();
       firstSlot = slot;
@@ -56,7 +56,7 @@ final class SegmentGroup implements LogChanges {
     if (slot == firstSlot + copies.size() && copies.size() < frames.size()) {
       Check.that(
           copies.isEmpty() || copy.length == copies.getFirst().length,
-          "copy of %s bytes",
+          "header copy has an unexpected length of %s bytes",
           copy.length);
       copies.add(copy);
     } else {
@@ -117,7 +117,7 @@ final class SegmentGroup implements LogChanges {
   }
 
   int copyBytes() {
-    Check.that(copies.size() == frames.size(), "an entry comes without the copy of its header");
+    Check.that(copies.size() == frames.size(), "an entry has no header copy");
     return copies.isEmpty() ? 0 : copies.getFirst().length;
   }
 

@@ -23,8 +23,8 @@ public record SegmentOptions(boolean sync, long segmentBytes, int spares) {
   public SegmentOptions {
     Check.that(
         segmentBytes >= BYTES_MIN && segmentBytes <= BYTES_MAX,
-        "segments of %s bytes",
+        "segment size of %s bytes is out of range",
         segmentBytes);
-    Check.that(spares >= 0, "%s spare segments", spares);
+    Check.that(spares >= 0, "the number of spare segments must not be negative, was %s", spares);
   }
 }

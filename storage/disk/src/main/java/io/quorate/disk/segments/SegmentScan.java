@@ -198,8 +198,8 @@ final class SegmentScan {
   void refuseLost(Path path) {
     if (lostBehind >= 0) {
       throw new StorageFault(
-          ("the log in %s is damaged in %s: what stood behind group %s is lost, within what had"
-                  + " been synced through group %s; %s")
+          ("the log in %s is damaged in %s: data after write group %s is lost, but "
+                  + "was synced up to write group %s; %s")
               .formatted(path, lostIn, lostBehind, highestSeen - 1, Mend.REPLACE));
     }
   }

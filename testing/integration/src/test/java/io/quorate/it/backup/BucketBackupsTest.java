@@ -59,7 +59,7 @@ class BucketBackupsTest {
             .hasMessage("there is no backup " + MONDAY);
         backups.take(client, MONDAY, BackupProgress.NONE);
         assertThatThrownBy(() -> backups.take(client, MONDAY, BackupProgress.NONE))
-            .hasMessageStartingWith(MONDAY + " exists already");
+            .hasMessageStartingWith(MONDAY + " already exists");
       }
       assertThat(backups.verify(MONDAY, BackupProgress.NONE).group().value()).isEqualTo("diaries");
 
@@ -67,7 +67,7 @@ class BucketBackupsTest {
       group.restore(MONDAY);
       assertThatThrownBy(() -> group.restore(MONDAY))
           .isInstanceOf(StartException.class)
-          .hasMessageStartingWith("there is a group diaries already");
+          .hasMessageStartingWith("group diaries already exists");
       try (QuorateNode node = group.start("n1")) {
         assertThat(TestGroup.diary(node)).isEqualTo("kept");
       }

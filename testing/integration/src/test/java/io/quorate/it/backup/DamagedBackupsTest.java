@@ -67,7 +67,7 @@ class DamagedBackupsTest {
         .hasMessageContaining(damaged + " is damaged: its content does not have the SHA-256");
     assertThatThrownBy(() -> group.start("n1"))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("was not prepared to its end");
+        .hasMessageContaining("was interrupted; run quorate recover");
 
     group.restore(backup.toString());
     try (QuorateNode node = group.start("n1")) {

@@ -129,7 +129,7 @@ class S3EffectsTest {
     client.putObject(request("o1"), AsyncRequestBody.fromString("o1")).join();
     assertThatThrownBy(() -> receipts().handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 1)))
         .isInstanceOf(GivenUp.class)
-        .hasMessageContaining("o1 in bucket receipts is there already, by somebody else");
+        .hasMessageContaining("o1 already exists in bucket receipts, created by another writer");
 
     receipts().handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 1));
     assertThatThrownBy(() -> receipts().handle(Orders.bytes("o2"), Orders.attempt("shop/3.0", 1)))

@@ -81,7 +81,8 @@ class DamagedBucketTest {
     Path newest = Files.move(root, folder.resolve("newest-root"));
     Files.copy(old, root);
 
-    assertStopsItself("/orders/root went back to version 1", "the bucket was restored from a copy");
+    assertStopsItself(
+        "/orders/root was rolled back to version 1", "was restored from an older copy");
 
     assertThat(Files.mismatch(root, old)).as("the root is unchanged").isEqualTo(-1);
     Files.delete(root);
@@ -98,7 +99,7 @@ class DamagedBucketTest {
     Files.move(group.data(NODE), folder.resolve("data-of-other"));
     Files.move(data, group.data(NODE));
 
-    assertStopsItself("belongs to another group of this name", "set quorate.s3.prefix");
+    assertStopsItself("belongs to another group with the same name", "Correct quorate.s3.prefix");
 
     Files.move(bucket(), folder.resolve("bucket-of-other"));
     Files.move(objects, bucket());
@@ -110,7 +111,7 @@ class DamagedBucketTest {
     Path root = only("root");
     Path aside = Files.move(root, folder.resolve("root-aside"));
 
-    assertStopsItself("/orders/root is gone");
+    assertStopsItself("/orders/root is missing");
 
     assertThat(root).as("no new group was created").doesNotExist();
     Files.move(aside, root);

@@ -125,8 +125,8 @@ final class DocumentedStoresTest {
       delimiter = '|',
       value = {
         "GOOGLE | quoted-etags = false | would lose acknowledged commands",
-        "BACKBLAZE | quoted-etags = false | a server that knows conditional writes is needed",
-        "CEPH | quoted-etags = true | turn the setting quoted-etags"
+        "BACKBLAZE | quoted-etags = false | use a server that supports conditional writes",
+        "CEPH | quoted-etags = true | try toggling quoted-etags"
       })
   void aStoreThatTakesNoConditionOfOursIsRefused(Manner manner, String settings, String sentence)
       throws IOException {

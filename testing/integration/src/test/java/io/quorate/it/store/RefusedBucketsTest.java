@@ -50,9 +50,9 @@ final class RefusedBucketsTest {
       delimiter = '|',
       value = {
         "403 | AccessDenied | grant s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix",
-        "403 | RequestTimeTooSkewed | its clock and that of this machine differ by more",
+        "403 | RequestTimeTooSkewed | the local clock differs too much",
         "403 | SignatureDoesNotMatch | check the access key and its secret",
-        "404 | NoSuchBucket | there is no such bucket: create it, or correct its name or region",
+        "404 | NoSuchBucket | the bucket does not exist; create it, or correct its name or region",
       })
   void aStoreThatTakesNothingIsNotBegunOn(int status, String code, String sentence)
       throws IOException {
@@ -67,7 +67,7 @@ final class RefusedBucketsTest {
   void aWrongBucketIsNamed() throws IOException {
     try (S3Endpoint endpoint =
         S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("invoices"))) {
-      assertRefused(config(endpoint.port(), true), "there is no such bucket");
+      assertRefused(config(endpoint.port(), true), "the bucket does not exist");
       assertThat(endpoint.objectsNow()).isEmpty();
     }
   }
@@ -106,7 +106,7 @@ final class RefusedBucketsTest {
       value = {
         "403 | AccessDenied | grant s3:GetObject",
         "403 | RequestTimeTooSkewed | set the clock",
-        "404 | NoSuchBucket | there is no such bucket",
+        "404 | NoSuchBucket | the bucket does not exist",
       })
   void aRunningNodeTellsWhatIsRefusedAndGoesOnOnceItIsMended(
       int status, String code, String sentence) throws IOException {

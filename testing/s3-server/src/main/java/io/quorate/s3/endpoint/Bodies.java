@@ -80,7 +80,7 @@ final class Bodies {
   private static void requireEqual(String code, String promised, String found) throws S3Error {
     if (!promised.equals(found)) {
       throw new S3Error(
-          400, code, "the headers promise %s, the body has %s".formatted(promised, found));
+          400, code, "checksum mismatch: expected %s, computed %s".formatted(promised, found));
     }
   }
 
@@ -105,7 +105,7 @@ final class Bodies {
         count += Math.max(0, read);
         return read;
       } catch (IOException e) {
-        throw new EOFException("the connection ended: " + e.getMessage());
+        throw new EOFException("the connection was closed: " + e.getMessage());
       }
     }
   }
@@ -137,11 +137,11 @@ final class Bodies {
       }
       int read = in.read(bytes, offset, (int) Math.min(length, left));
       if (read < 0) {
-        throw new EOFException("a chunk is cut short");
+        throw new EOFException("truncated chunk");
       }
       left -= read;
       if (left == 0 && !line().isEmpty()) {
-        throw new EOFException("a chunk is longer than it says");
+        throw new EOFException("a chunk is longer than its declared size");
       }
       return read;
     }
@@ -151,7 +151,7 @@ final class Bodies {
       try {
         left = Long.parseLong(head.split(";", 2)[0].trim(), 16);
       } catch (NumberFormatException e) {
-        throw new EOFException("a chunk begins with " + head);
+        throw new EOFException("invalid chunk header: " + head);
       }
       if (left > 0) {
         return;

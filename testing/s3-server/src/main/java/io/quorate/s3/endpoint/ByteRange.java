@@ -44,7 +44,9 @@ record ByteRange(long first, long last) {
     List<Long> parts = object.parts().isEmpty() ? List.of(object.content().size()) : object.parts();
     if (!number.matches("[1-9]\\d{0,4}") || Integer.parseInt(number) > parts.size()) {
       throw new S3Error(
-          400, "InvalidPart", "the object has %s parts, was %s".formatted(parts.size(), number));
+          400,
+          "InvalidPart",
+          "the part number must be between 1 and %s, was %s".formatted(parts.size(), number));
     }
     long first = 0;
     for (long size : parts.subList(0, Integer.parseInt(number) - 1)) {
@@ -58,11 +60,12 @@ record ByteRange(long first, long last) {
     Matcher ends = FORM.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() || ends.group(2).isEmpty()) {
       throw S3Error.invalidArgument(
-          "x-amz-copy-source-range has the form bytes=first-last, was " + header);
+          "x-amz-copy-source-range must have the form bytes=first-last, was " + header);
     }
     ByteRange range = new ByteRange(Long.parseLong(ends.group(1)), Long.parseLong(ends.group(2)));
     if (range.last >= size || range.count() <= 0) {
-      throw new S3Error(416, "InvalidRange", "the source has %s bytes".formatted(size));
+      throw new S3Error(
+          416, "InvalidRange", "invalid range for a source object of %s bytes".formatted(size));
     }
     return range;
   }

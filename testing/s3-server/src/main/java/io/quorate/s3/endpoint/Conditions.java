@@ -73,7 +73,7 @@ final class Conditions {
   static ObjectTable.Condition ofDelete(
       @Nullable String match, @Nullable String size, @Nullable String modified) throws S3Error {
     if (size != null || modified != null) {
-      throw S3Error.notImplemented("a delete by size or time");
+      throw S3Error.notImplemented("a delete that is conditional on size or time");
     }
     return match == null ? ObjectTable.NONE : present -> require(present, match);
   }

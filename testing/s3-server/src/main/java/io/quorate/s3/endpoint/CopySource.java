@@ -27,7 +27,7 @@ record CopySource(String storedKey, SortedMap<String, String> headers, Received 
     String key = S3Request.decodePath(versioned[0]);
     String storedKey = key.startsWith("/") ? key.substring(1) : key;
     if (storedKey.indexOf('/') < 1) {
-      throw S3Error.invalidArgument(HEADER + " has the form bucket/key, was " + source);
+      throw S3Error.invalidArgument(HEADER + " must have the form bucket/key, was " + source);
     }
     Opened opened = objects.look(storedKey, object -> open(request, object));
     try (InputStream in = opened.in) {

@@ -44,11 +44,11 @@ public record Faults(
     for (double share : new double[] {throttled, conflicts, errors, lost, late, slowLists, sum}) {
       if (!(share >= 0 && share <= 1)) {
         throw new IllegalArgumentException(
-            "shares of faults are between 0 and 1, and so is their sum");
+            "fault probabilities and their sum must be between 0 and 1");
       }
     }
     if (lateMillisMax < 1) {
-      throw new IllegalArgumentException("late-max-ms is at least 1");
+      throw new IllegalArgumentException("late-max-ms must be at least 1");
     }
   }
 
@@ -74,7 +74,7 @@ public record Faults(
     }
     if (!wrong.isEmpty()) {
       throw new IllegalArgumentException(
-          "not a fault: %s; write name=share of %s"
+          "invalid fault: %s; use name=value, where name is one of %s"
               .formatted(String.join(", ", wrong), String.join(", ", NAMES)));
     }
     return new Faults(

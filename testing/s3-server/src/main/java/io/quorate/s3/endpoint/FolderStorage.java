@@ -87,7 +87,7 @@ final class FolderStorage implements Storage {
       Path real = folder.toRealPath();
       synchronized (SERVED_HERE) {
         if (!SERVED_HERE.add(real)) {
-          throw new IOException("another server of this process serves it");
+          throw new IOException("already in use by another server in this process");
         }
       }
       FolderStorage storage = null;
@@ -103,7 +103,7 @@ final class FolderStorage implements Storage {
       }
     } catch (IOException e) {
       throw new IOException(
-          "the folder %s cannot be served (%s): name one that this process may write to"
+          "cannot serve directory %s (%s); choose a writable directory that is not in use"
               .formatted(folder, ObjectFiles.reason(e)),
           e);
     }
@@ -116,7 +116,7 @@ final class FolderStorage implements Storage {
     FileLock lock = channel.tryLock();
     if (lock == null) {
       channel.close();
-      throw new IOException("another process serves it");
+      throw new IOException("already in use by another process");
     }
     return channel;
   }
@@ -309,7 +309,8 @@ final class FolderStorage implements Storage {
       throw new S3Error(
           400,
           "KeyTooLongError",
-          "a part of this key is too long for a file name: set slashes, or serve without --folder");
+          "a segment of this key is too long for a file name; split it with slashes, "
+              + "or run the server without --folder");
     }
     Path file = ((Bytes) fresh.content()).file;
     Files.setLastModifiedTime(file, FileTime.from(fresh.modified()));

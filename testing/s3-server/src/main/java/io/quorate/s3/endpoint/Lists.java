@@ -168,7 +168,8 @@ final class Lists {
   private static int number(S3Request request, String parameter, int byDefault) throws S3Error {
     String text = request.parameter(parameter);
     if (!text.matches("\\d{0,9}")) {
-      throw S3Error.invalidArgument("%s is a number from 0 on, was %s".formatted(parameter, text));
+      throw S3Error.invalidArgument(
+          "%s must be a non-negative integer, was %s".formatted(parameter, text));
     }
     return text.isEmpty() ? byDefault : Integer.parseInt(text);
   }

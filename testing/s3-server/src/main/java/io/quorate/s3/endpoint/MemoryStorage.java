@@ -51,7 +51,7 @@ final class MemoryStorage implements Storage {
 
   private static S3Error full() {
     return new S3Error(
-        507, "InsufficientStorage", "the memory of this server is full: give it a --folder");
+        507, "InsufficientStorage", "the server is out of memory; start it with --folder");
   }
 
   @Override
@@ -79,7 +79,8 @@ final class MemoryStorage implements Storage {
     }
     if (bytes.length > BYTES_MAX) {
       throw S3Error.tooLarge(
-          "a request has %s MiB at most here: upload in parts, or give the server a --folder"
+          ("the request exceeds %s MiB; use a multipart upload, or start the server "
+                  + "with --folder")
               .formatted(BYTES_MAX >> 20));
     }
     return new Pieces(List.of(bytes), bytes.length);

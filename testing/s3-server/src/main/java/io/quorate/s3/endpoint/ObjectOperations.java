@@ -128,7 +128,7 @@ final class ObjectOperations {
   S3Response deleteAll(S3Request request) throws S3Error {
     List<Map<String, String>> items = Xml.items(request.document(), "Object");
     if (items.size() - 1 > DELETES_MAX) {
-      throw new S3Error(400, "MalformedXML", "at most 1000 objects are deleted at once");
+      throw new S3Error(400, "MalformedXML", "a request can delete at most 1000 objects");
     }
     boolean quiet = Boolean.parseBoolean(items.get(0).get("Quiet"));
     Xml xml = Xml.document("DeleteResult");

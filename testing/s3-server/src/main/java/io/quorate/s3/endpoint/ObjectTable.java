@@ -248,7 +248,7 @@ final class ObjectTable {
       return work.run();
     } catch (ObjectFiles.SyncFailed e) {
       String failed =
-          "the disk of this server failed to sync (%s): check the disk, then start again"
+          "fsync failed on the server (%s); check the disk, then restart"
               .formatted(ObjectFiles.reason(e));
       broken = failed;
       throw S3Error.internal(failed);

@@ -105,7 +105,7 @@ final class Operations {
       }
       case "POST" -> {
         if (!request.has("delete")) {
-          throw S3Error.notImplemented("this POST");
+          throw S3Error.notImplemented("this POST operation");
         }
         yield objects.deleteAll(request);
       }
@@ -158,7 +158,7 @@ final class Operations {
         if (upload) {
           yield uploads.complete(request);
         }
-        throw S3Error.notImplemented("this POST");
+        throw S3Error.notImplemented("this POST operation");
       }
       default -> throw notAllowed(request);
     };

@@ -140,7 +140,8 @@ public final class S3Endpoint implements AutoCloseable {
           HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(IPV4), port), BACKLOG));
     } catch (IOException e) {
       throw new IOException(
-          "port %s is not free (%s): end what listens there, or name another one"
+          ("cannot listen on port %s (%s); stop the process that uses it, or choose "
+                  + "another port")
               .formatted(port, e.getMessage()),
           e);
     }

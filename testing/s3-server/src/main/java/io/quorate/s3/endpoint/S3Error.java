@@ -26,7 +26,7 @@ final class S3Error extends Exception {
   }
 
   static S3Error notImplemented(String what) {
-    return new S3Error(501, "NotImplemented", what + " is not part of this server");
+    return new S3Error(501, "NotImplemented", what + " is not supported by this server");
   }
 
   static S3Error tooLarge(String message) {
@@ -50,14 +50,13 @@ final class S3Error extends Exception {
   static S3Error of(IOException e) {
     String reason = ObjectFiles.reason(e);
     if (ObjectFiles.isFull(e)) {
-      return new S3Error(
-          507, "InsufficientStorage", "the disk of this server is full: free some space there");
+      return new S3Error(507, "InsufficientStorage", "the server's disk is full; free some space");
     }
     if (e instanceof AccessDeniedException) {
       return new S3Error(
           403,
           "AccessDenied",
-          reason + " may not be read or written: give the server the right to");
+          "permission denied for " + reason + "; give the server read and write access");
     }
     return internal(reason);
   }

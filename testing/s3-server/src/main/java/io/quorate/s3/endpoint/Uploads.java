@@ -168,7 +168,7 @@ final class Uploads {
   /** Returns the parts that the client lists, after validating their ETags, order and sizes. */
   private static List<Part> chosen(Upload upload, List<Map<String, String>> items) throws S3Error {
     if (items.isEmpty()) {
-      throw new S3Error(400, "MalformedXML", "an upload ends with at least one <Part>");
+      throw new S3Error(400, "MalformedXML", "completing an upload requires at least one <Part>");
     }
     List<Part> chosen = new ArrayList<>();
     int last = 0;
@@ -178,7 +178,9 @@ final class Uploads {
       String etag = item.getOrDefault("ETag", "").replace("\"", "");
       if (part == null || !part.body.etag().equals('"' + etag + '"')) {
         throw new S3Error(
-            400, "InvalidPart", "part %s was not uploaded, or has another ETag".formatted(number));
+            400,
+            "InvalidPart",
+            "part %s was not uploaded, or its ETag does not match".formatted(number));
       }
       if (number <= last) {
         throw new S3Error(400, "InvalidPartOrder", "The list of parts was not in ascending order");
@@ -188,7 +190,7 @@ final class Uploads {
         throw new S3Error(
             400,
             "EntityTooSmall",
-            "part %s has less than 5 MiB and is not the last".formatted(last));
+            "part %s is smaller than 5 MiB and is not the last part".formatted(last));
       }
       chosen.add(part);
       last = number;
@@ -284,15 +286,15 @@ final class Uploads {
     return new S3Error(
         404,
         "NoSuchUpload",
-        "The specified upload does not exist. It may have been completed or aborted, or the server"
-            + " was started again.");
+        "The specified upload does not exist. It may have been completed or "
+            + "aborted, or the server was restarted.");
   }
 
   private static int number(String text) throws S3Error {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw S3Error.invalidArgument("not a number of parts: " + text);
+      throw S3Error.invalidArgument("invalid part number or count: " + text);
     }
   }
 }

@@ -45,7 +45,7 @@ final class Xml {
   }
 
   private static IllegalStateException inMemory(XMLStreamException e) {
-    return new IllegalStateException("a document in memory cannot fail", e);
+    return new IllegalStateException("unexpected failure writing XML to memory", e);
   }
 
   /** Starts a document with the given root element. */
@@ -150,7 +150,9 @@ final class Xml {
       return items;
     } catch (XMLStreamException e) {
       throw new S3Error(
-          400, "MalformedXML", "the body is not a document of S3 with <%s>".formatted(element));
+          400,
+          "MalformedXML",
+          "the body is not a valid XML document with <%s> elements".formatted(element));
     }
   }
 }

@@ -114,7 +114,7 @@ final class ObjectsTest {
       assertThatThrownBy(this::start)
           .isInstanceOf(IOException.class)
           .hasMessageContaining(folder.getFileName().toString())
-          .hasMessageContaining("serves it");
+          .hasMessageContaining("already in use");
       assertThat(PlainClient.of(first).send("PUT", "/b/a", "1").statusCode()).isEqualTo(200);
     }
     try (S3Endpoint next = start()) {

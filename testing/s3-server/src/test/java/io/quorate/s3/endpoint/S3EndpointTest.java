@@ -287,7 +287,7 @@ final class S3EndpointTest {
       String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
       HttpResponse<String> response = send(endpoint, method, path, "x", headers);
       assertThat(response.statusCode()).isEqualTo(501);
-      assertThat(response.body()).contains("is not part of this server</Message>");
+      assertThat(response.body()).contains("is not supported by this server</Message>");
       assertThat(send(endpoint, "GET", "/orders/there", "").body()).isEqualTo("123");
     }
   }
@@ -370,7 +370,7 @@ final class S3EndpointTest {
       assertThatThrownBy(
               () -> S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(endpoint.port())))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("port " + endpoint.port() + " is not free");
+          .hasMessageContaining("cannot listen on port " + endpoint.port());
     }
   }
 
