@@ -13,11 +13,12 @@
 
   <artifactId>quorate-testkit</artifactId>
   <name>quorate-testkit</name>
-  <description>Test kit: a deterministic world for state machines and protocols, and checkers of histories.</description>
+  <description>Test kit: deterministic simulation of state machines and protocols, and history checkers.</description>
 
   <properties>
     <module.name>io.quorate.testkit</module.name>
-    <!-- The world's clients and checkers hang their reactions on futures and need nothing back. -->
+    <!-- Simulated clients and checkers attach callbacks to futures and ignore the returned stages.
+         -->
     <errorprone.off.module>-Xep:FutureReturnValueIgnored:OFF</errorprone.off.module>
   </properties>
 
@@ -30,7 +31,8 @@
 
   <build>
     <plugins>
-      <!-- testing/contracts needs the test jar in the phase "compile"; its pom says why. -->
+      <!-- testing/contracts needs the test jar in the compile phase; see its pom for the reason.
+           -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -81,7 +81,7 @@ class WrongUseTest {
           compare --rate -1 ¦ --rate must be 1 to 10000000 calls a second, was -1
           sim --backend zab ¦ --backend: "zab" cannot be simulated; there are: paxos, raft, s3, vsr, all
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
-          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; say swarm, none, or some of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]
+          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use swarm, none, or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]
           sim --scenario nowhere.txt ¦ the scenario nowhere.txt does not exist
 """)
   void wrongUseIsSaidInOneSentence(String command, String sentence) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 /** Random seeds detect wrong outcomes and wrong events. The client is the same on all backends. */
 @Tag("full")
 final class ClientMutantsTest implements MutantSuite {
-  private static final String APPLIED = "was refused for sure, but took effect";
+  private static final String APPLIED = "was reported as not applied, but took effect";
 
   @Override
   public List<MutantCase> mutants() {

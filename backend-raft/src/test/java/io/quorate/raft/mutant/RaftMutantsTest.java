@@ -136,12 +136,12 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.commitMarkerBelieved(),
             DamagedLogStoriesTest.class,
             "aLostTruncationIsRepairedFromPeers",
-            "stands aside"),
+            "is excluded from the quorum"),
         story(
             RaftMutants.commitMarkerBelievedAfterRestart(),
             DamagedLogStoriesTest.class,
             "aLostTruncationIsRepairedFromPeers",
-            "stands aside"),
+            "is excluded from the quorum"),
         story(
             RaftMutants.echoFromBeforeRestart(),
             ReadTest.class,
@@ -156,7 +156,7 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.lostDiskCounted(),
             LostVoteTest.class,
             "aLostDiskDoesNotCommitAWriteOfADeposedLeader",
-            "two logs"),
+            "logs diverge"),
         story(
             RaftMutants.recoveredBeforeCommit(),
             LostVoteTest.class,
@@ -204,7 +204,7 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.fullLeaderStays(),
             RaftScenariosTest.class,
             "aFullLeaderHandsOver",
-            "another leads"),
+            "a new leader replaces"),
         new MutantCase(
             RaftMutants.releaseBeforeSync(),
             new Worlds(Grounds.DeathInSync.class, 7, 1),
@@ -232,7 +232,7 @@ final class RaftMutantsTest implements MutantSuite {
         new MutantCase(
             RaftMutants.damageDenied(),
             new Worlds(Grounds.DamagedTwice.class, 3, 1),
-            "throws away the committed"));
+            "discards the committed"));
   }
 
   private static MutantCase member(SourceMutant mutant, String story, String found) {

@@ -67,7 +67,7 @@ final class S3MutantsTest implements MutantSuite {
             S3Mutants.rootTakenForLife(),
             S3ScenariosTest.class,
             "aSnapshotDoesNotKeepADeadLeaderAlive",
-            "leads"),
+            "a new leader replaces"),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),

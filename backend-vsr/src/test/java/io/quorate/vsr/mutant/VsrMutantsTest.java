@@ -69,7 +69,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.commitMarkerBelieved(),
             DamagedLogStoriesTest.class,
             "aLostTruncationIsRepairedFromPeers",
-            "stands aside"),
+            "is excluded from the quorum"),
         story(
             VsrMutants.revivedOpsSupplied(),
             LostTruncationTest.class,
@@ -146,7 +146,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.fullPrimaryStays(),
             VsrScenariosTest.class,
             "aFullLeaderHandsOver",
-            "another leads"),
+            "a new leader replaces"),
         swarm(VsrMutants.commitBeforeQuorum(), 2),
         swarm(VsrMutants.truncateThenFetch(), 2),
         swarm(VsrMutants.acknowledgeBeforeSync(), 2),

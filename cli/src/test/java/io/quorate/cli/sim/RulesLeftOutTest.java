@@ -53,7 +53,7 @@ class RulesLeftOutTest {
     CommandRun run = CommandRun.of("sim", "--without", "luck");
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("no rule \"luck\"").contains("own-term").contains("seal");
+    assertThat(run.err()).contains("unknown rule \"luck\"").contains("own-term").contains("seal");
   }
 
   @Test

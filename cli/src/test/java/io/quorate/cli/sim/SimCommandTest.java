@@ -121,7 +121,7 @@ class SimCommandTest {
     String late =
         lines.stream()
             .filter(line -> line.startsWith("   15.0") && line.contains("(data"))
-            .filter(line -> line.endsWith("-> 412, which n1 does not hear"))
+            .filter(line -> line.endsWith("-> 412, response to n1 lost"))
             .findFirst()
             .orElseThrow();
     String key = late.replaceFirst(".* create (log/1/[0-9a-f]+) .*", "$1 ");
@@ -266,7 +266,7 @@ class SimCommandTest {
         "--time 0s                 | --time: must be more than 0",
         "--time 5                  | Invalid value for option '--time': has no unit",
         "--time -5s                | Invalid value for option '--time': cannot be negative",
-        "--faults rain             | --faults: fault family \"rain\" is unknown; say swarm, none",
+        "--faults rain             | --faults: fault family \"rain\" is unknown; use swarm, none",
         "--scenario no/such        | the scenario no/such does not exist",
         "--scenario x --faults none| --faults: a scenario brings its own",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
@@ -308,8 +308,8 @@ class SimCommandTest {
         .isEqualTo(
             "quorate: "
                 + scenario
-                + ", \"at 1s store-outage for 1s\" needs a backend whose log is in an object store,"
-                + " as s3 is\n");
+                + ", \"at 1s store-outage for 1s\" requires a backend that uses an object store,"
+                + " such as s3\n");
   }
 
   @Test

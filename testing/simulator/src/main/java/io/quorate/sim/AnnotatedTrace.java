@@ -30,15 +30,15 @@ public final class AnnotatedTrace {
     StringBuilder text = new StringBuilder();
     comment(text, smaller.verdict() + ": " + smaller.failure());
     comment(text, "found by   " + found.reproduce());
-    comment(text, "run again  " + replay);
-    comment(text, "smaller    " + difference(found.plan(), smaller.plan()));
+    comment(text, "replay     " + replay);
+    comment(text, "minimized  " + difference(found.plan(), smaller.plan()));
     text.append(SimScript.text(smaller.plan()));
     List<TraceLine> lines = smaller.trace();
     int last = Math.max(0, lines.size() - LAST_LINES_MAX);
     List<TraceLine> story =
         lines.subList(0, last).stream().filter(line -> isStory(line.kind())).toList();
     comment(text, "");
-    comment(text, "What became of replicas and leaders before the last events:");
+    comment(text, "Earlier faults, restarts, role changes and snapshots:");
     for (TraceLine line :
         story.subList(Math.max(0, story.size() - STORY_LINES_MAX), story.size())) {
       comment(text, line.toString());
@@ -60,7 +60,7 @@ public final class AnnotatedTrace {
         found.faults().size(),
         smaller.workload().clients(),
         found.workload().clients(),
-        smaller.hasCalmNetwork() && !found.hasCalmNetwork() ? ", a calm network" : "");
+        smaller.hasCalmNetwork() && !found.hasCalmNetwork() ? ", a reliable network" : "");
   }
 
   private static boolean isStory(TraceKind kind) {

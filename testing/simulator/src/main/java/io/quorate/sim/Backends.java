@@ -41,8 +41,8 @@ public enum Backends {
     throw new IllegalStateException(
         "the backend "
             + name
-            + " is not on the class path: add io.quorate:quorate-backend-"
+            + " is not on the class path; add io.quorate:quorate-backend-"
             + name
-            + " to the dependencies of the tests");
+            + " to the test dependencies");
   }
 }

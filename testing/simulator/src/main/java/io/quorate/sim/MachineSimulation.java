@@ -50,7 +50,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   /** Returns a copy with the given number of clients, which submit the generated commands. */
   public MachineSimulation<M, C, Q> clients(int number, Draw<? extends C> commands) {
     if (number < 1) {
-      throw new IllegalArgumentException("a service needs at least one client, not " + number);
+      throw new IllegalArgumentException("the number of clients must be at least 1, was " + number);
     }
     return with(setup.with(number, commands, setup.queries()));
   }
@@ -138,7 +138,8 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   /** Returns a copy that runs the seeds from {@code first} to {@code last}, inclusive. */
   public MachineSimulation<M, C, Q> seeds(long first, long last) {
     if (last < first) {
-      throw new IllegalArgumentException("there are no seeds from " + first + " to " + last);
+      throw new IllegalArgumentException(
+          "the seed range is empty: first seed " + first + " is greater than last seed " + last);
     }
     return new MachineSimulation<>(simulation, setup, first, last);
   }
@@ -160,7 +161,8 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   /** Runs the seeds until one fails. Returns its report, or null if all pass. */
   public @Nullable String run() {
     if (setup.commands() == null) {
-      throw new IllegalStateException("say what clients submit: clients(3, (random, client) -> …)");
+      throw new IllegalStateException(
+          "no clients are configured; call clients(3, (random, client) -> …)");
     }
     Upgrade upgrade = setup.upgrade();
     String problem = upgrade == null ? null : upgrade.problem();
@@ -239,7 +241,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       text.append("\n  likely cause: ").append(finding.cause().text());
       text.append("\n  seen at: ").append(finding.what());
     }
-    text.append("\n  smallest run that shows it: ")
+    text.append("\n  smallest failing run: ")
         .append(Math.ceilDiv(told.plan().timeNanos(), 1_000_000))
         .append(" ms, ")
         .append(clients == 1 ? "1 client, " : clients + " clients, ")
@@ -247,7 +249,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     if (stage.last != null) {
       stage.last.story().forEach(line -> text.append("\n    ").append(line));
     }
-    text.append("\n  run it again with seeds(")
+    text.append("\n  reproduce with seeds(")
         .append(failed.plan().seed())
         .append(", ")
         .append(failed.plan().seed())

@@ -46,7 +46,7 @@ public final class Minimiser {
   public SimResult minimise(SimResult failed) {
     String kind = kind(failed);
     if (kind == null) {
-      throw new IllegalArgumentException("a run that passed cannot be made smaller");
+      throw new IllegalArgumentException("cannot minimize a run that passed");
     }
     startedNanos = System.nanoTime();
     SimPlan best = shorter(failed, kind);

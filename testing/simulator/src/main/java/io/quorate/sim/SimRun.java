@@ -104,9 +104,9 @@ final class SimRun {
     if (!proved) {
       String what = differences();
       if (!work.hasProved()) {
-        what = "some client cannot get a command through; " + what;
+        what = "a client cannot commit a command; " + what;
       } else if (work.inFlight() > 0) {
-        what = work.inFlight() + " calls of clients were never answered";
+        what = work.inFlight() + " client requests got no response";
       } else if (work.waiting() != null) {
         what = work.waiting();
       }
@@ -119,19 +119,20 @@ final class SimRun {
     world.runUntil(() -> cluster.oldestOpenCallNanos() > asked, asked + ANSWER_WITHIN_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
     if (oldest <= asked) {
-      world.fail("a replica never answered a call that it got at " + oldest / 1_000_000 + " ms");
+      world.fail(
+          "a replica never answered a request that it received at " + oldest / 1_000_000 + " ms");
       return;
     }
     DeadClient dead = new DeadClient(world, cluster, Duration.ofSeconds(1));
     if (!world.runUntil(dead::isForgotten, world.now() + FORGET_WITHIN_NANOS)) {
-      world.fail("consensus time stands still: no session of a dead client is forgotten");
+      world.fail("consensus time is not advancing: the session of a dead client never expired");
       return;
     }
     proveTimers();
     if (world.failure() == null
         && isChanging()
         && !world.runUntil(() -> !isChanging(), world.now() + ANSWER_WITHIN_NANOS)) {
-      world.fail("a change of the members never ends: " + cluster.oracle().members());
+      world.fail("a membership change never completed: " + cluster.oracle().members());
     }
   }
 
@@ -165,21 +166,25 @@ final class SimRun {
         continue;
       }
       if (cluster.oracle().isRemoved(node.id()) && node.isFounder() && !node.hasForgotten()) {
-        return node.id() + " was removed, and goes on";
+        return node.id() + " was removed from the group, but is still running";
       }
       if (cluster.oracle().isRemoved(node.id()) || !(node.isFounder() || isKnown(node))) {
         continue; // removed, or still waiting to be added
       }
       Configuration known = cluster.oracle().configurationOf(leader.id());
       if (cluster.bucket() != null && (known == null || !known.has(node.id()))) {
-        return leader.id() + " does not know " + node.id() + " but " + known;
+        return leader.id()
+            + " does not list "
+            + node.id()
+            + " as a member; its configuration is "
+            + known;
       }
       ReplicaStatus status = node.status();
       if (!node.isLive() || status == null) {
-        return node.id() + " does not run";
+        return node.id() + " is not running";
       }
       if (!leader.id().equals(status.leader())) {
-        return node.id() + " does not follow " + leader.id() + " but " + status.leader();
+        return node.id() + " does not follow " + leader.id() + "; its leader is " + status.leader();
       }
       if (work.stateIndex(node) != work.stateIndex(leader)) {
         return node.id()

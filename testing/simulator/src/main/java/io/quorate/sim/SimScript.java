@@ -101,8 +101,7 @@ public final class SimScript {
       }
       case "network" -> {
         if (!value.equals("calm")) {
-          throw new IllegalArgumentException(
-              "a network can only be \"calm\", was \"" + value + '"');
+          throw new IllegalArgumentException("network must be \"calm\", was \"" + value + '"');
         }
         calmNetwork = true;
       }
@@ -122,14 +121,14 @@ public final class SimScript {
           throw new IllegalArgumentException(
               "\""
                   + words[0]
-                  + "\" is none of seed, time, base, network, nodes, quorum, clients, errands,"
-                  + " advanced, at, when");
+                  + "\" is not a valid keyword; use seed, time, base, network, nodes, quorum,"
+                  + " clients, errands, advanced, at or when");
     }
   }
 
   private static boolean isYes(String name, String value) {
     if (!value.equals("yes") && !value.equals("no")) {
-      throw new IllegalArgumentException(name + " is yes or no, was \"" + value + '"');
+      throw new IllegalArgumentException(name + " must be yes or no, was \"" + value + '"');
     }
     return value.equals("yes");
   }
@@ -145,7 +144,7 @@ public final class SimScript {
   private static long timeOf(String value) {
     long nanos = Times.nanos(value);
     if (nanos <= 0) {
-      throw new IllegalArgumentException("time must be more than 0, was \"" + value + "\"");
+      throw new IllegalArgumentException("time must be positive, was \"" + value + "\"");
     }
     return nanos;
   }
@@ -212,7 +211,7 @@ public final class SimScript {
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,
-                "line %d: %s needs %d places, but has %d: %s",
+                "line %d: %s takes %d target(s), but got %d: %s",
                 faultLines.get(i),
                 fault.kind().word(),
                 fault.kind().places(),
@@ -227,9 +226,9 @@ public final class SimScript {
                     + faultLines.get(i)
                     + ": \""
                     + place
-                    + "\" is no place; there are leader, follower, n1 to n"
+                    + "\" is not a valid target; use leader, follower, n1 to n"
                     + plan.cluster().nodes()
-                    + ", c1 to c"
+                    + " or c1 to c"
                     + plan.workload().clients());
           }
         }
@@ -243,9 +242,9 @@ public final class SimScript {
         throw new IllegalArgumentException(
             "line "
                 + line
-                + ": nothing can wait for "
+                + ": the trigger refers to unknown node "
                 + when.who()
-                + "; there are n1 to n"
+                + "; use n1 to n"
                 + plan.cluster().nodes());
       }
     }

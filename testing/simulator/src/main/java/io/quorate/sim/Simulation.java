@@ -125,7 +125,7 @@ public final class Simulation {
 
   /** Returns a copy with a fixed group size. No shell command reproduces such a run. */
   public Simulation nodes(int number) {
-    String command = "a test that asks for " + number + " replicas and seed " + seed;
+    String command = "a test with " + number + " replicas and seed " + seed;
     return with(new Extras(extras.capture, extras.audit, command, number, extras.works));
   }
 
@@ -201,7 +201,7 @@ public final class Simulation {
           && fault.kind().needsStore()
           && !backend.traits().sharedStore()) {
         throw new IllegalArgumentException(
-            "\"" + fault + "\" needs a backend whose log is in an object store, as s3 is");
+            "\"" + fault + "\" requires a backend that uses an object store, such as s3");
       }
     }
   }

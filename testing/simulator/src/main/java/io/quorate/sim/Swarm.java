@@ -176,7 +176,7 @@ final class Swarm {
     for (String family : faults.split(",")) {
       if (!family.equals("swarm") && !families.contains(family)) {
         throw new IllegalArgumentException(
-            "fault family \"" + family + "\" is unknown; say swarm, none, or some of " + families);
+            "fault family \"" + family + "\" is unknown; use swarm, none, or any of " + families);
       }
     }
   }

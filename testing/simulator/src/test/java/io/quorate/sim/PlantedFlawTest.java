@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A checker that never fails proves nothing: each flaw must be found, and named rightly. */
+/** Verifies that the simulator detects and correctly reports each bug injected into a protocol. */
 final class PlantedFlawTest {
   private static Simulation simulation(Flaw flaw, long seed) {
     return Simulation.of(SimBackend.of("toy", random -> new FixedLeader(flaw)))
@@ -33,11 +33,11 @@ final class PlantedFlawTest {
     "COMMITS_ALONE, that is durable on",
     "ACKNOWLEDGES_BEFORE_DURABLE, that is durable on",
     "EVERYBODY_LEADS, two leaders in epoch",
-    "FOLLOWERS_FORGE, two logs",
-    "COMMIT_GOES_BACK, goes back from commit",
+    "FOLLOWERS_FORGE, logs diverge",
+    "COMMIT_GOES_BACK, moves its commit slot backwards",
     "NEVER_COMMITS, no recovery within",
-    "DENIES_WHAT_IT_COMMITS, were told that it never would be",
-    "SPINS, turns at once",
+    "DENIES_WHAT_IT_COMMITS, reported to clients as not committed",
+    "SPINS, is busy-looping",
   })
   void aFlawIsFound(Flaw flaw, String expected) {
     StringBuilder found = new StringBuilder();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A run is a function of its plan; a plan is a function of its seed. */
+/** Tests that the seed determines the plan, and that the plan determines the run. */
 final class SameSeedTest {
   private static final SimBackend TOY = SimBackend.of("toy", random -> new FixedLeader(Flaw.NONE));
 

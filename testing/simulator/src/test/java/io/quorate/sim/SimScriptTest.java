@@ -11,14 +11,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts that people write: what they mean, and what is said of those that mean nothing. */
+/** Tests parsing and formatting of scenario scripts, including error messages. */
 final class SimScriptTest {
   private static final String WHOLE =
       """
       # a comment
       seed 7
       time 2500ms
-      base swarm # as drawn
+      base swarm # random options
       network calm
       nodes 3
       clients 2
@@ -138,31 +138,32 @@ final class SimScriptTest {
       delimiter = '|',
       value = {
         "seed many         | line 2: seed must be a whole number, was \"many\"",
-        "time 5            | line 2: \"5\" is no time such as 2s, 1.5s or 300ms",
-        "time 0s           | line 2: time must be more than 0, was \"0s\"",
+        "time 5 | line 2: \"5\" is not a valid duration; use a value such as 2s, 1.5s or 300ms",
+        "time 0s | line 2: time must be positive, was \"0s\"",
         "base rain         | line 2: fault family \"rain\" is unknown",
-        "network wild      | line 2: a network can only be \"calm\", was \"wild\"",
+        "network wild | line 2: network must be \"calm\", was \"wild\"",
         "nodes none        | line 2: nodes must be a number from 1 to 9, was \"none\"",
         "nodes 10          | line 2: nodes must be a number from 1 to 9, was \"10\"",
         "clients 0         | line 2: clients must be a number from 1 to 100, was \"0\"",
-        "weather fine      | line 2: \"weather\" is none of seed, time, base",
-        "at noon rain      | line 2: \"rain\" in \"at noon rain\" is no fault",
-        "at noon crash n1  | line 2: \"noon\" is no time",
-        "at 1s crash n4    | line 2: \"n4\" is no place; there are leader, follower, n1 to n3",
-        "at 1s crash       | line 2: crash needs 1 places, but has 0",
-        "when crash n1     | line 2: \"when crash n1\" must say what to wait for",
-        "when n2 sleeps crash n2 | line 2: \"when n2 sleeps crash n2\" must say what to wait for",
-        "when n2 leads     | line 2: \"when n2 leads\" must read: when n2 leads [after TIME] WHAT",
-        "when n4 leads crash n1 | line 2: nothing can wait for n4; there are n1 to n3",
-        "at 1s drop n1     | line 2: drop needs 2 places, but has 1",
-        "at 1s cut n1      | line 2: cut needs 2 places, but has 1",
+        "weather fine | line 2: \"weather\" is not a valid keyword; use seed, time, base",
+        "at noon rain | line 2: \"rain\" in \"at noon rain\" is not a known fault",
+        "at noon crash n1 | line 2: \"noon\" is not a valid duration",
+        "at 1s crash n4 | line 2: \"n4\" is not a valid target; use leader, follower, n1 to n3",
+        "at 1s crash | line 2: crash takes 1 target(s), but got 0",
+        "when crash n1 | line 2: \"when crash n1\" has no valid trigger",
+        "when n2 sleeps crash n2 | line 2: \"when n2 sleeps crash n2\" has no valid trigger",
+        "when n2 leads | line 2: \"when n2 leads\" is malformed; expected: when n2 leads [after"
+            + " TIME] FAULT",
+        "when n4 leads crash n1 | line 2: the trigger refers to unknown node n4; use n1 to n3",
+        "at 1s drop n1 | line 2: drop takes 2 target(s), but got 1",
+        "at 1s cut n1 | line 2: cut takes 2 target(s), but got 1",
         "at 1s lose by 1.5 | line 2: \"1.5\" in \"at 1s lose by 1.5\" must be a whole number",
-        "at 1s write       | line 2: \"at 1s write\" must name a number from 1 to 999999999",
-        "at 1s write 0     | line 2: \"at 1s write 0\" must name a number from 1 to 999999999",
-        "at 1s zab crash n1 | line 2: \"zab\" in \"at 1s zab crash n1\" is no fault",
+        "at 1s write | line 2: \"at 1s write\" requires a value from 1 to 999999999",
+        "at 1s write 0 | line 2: \"at 1s write 0\" requires a value from 1 to 999999999",
+        "at 1s zab crash n1 | line 2: \"zab\" in \"at 1s zab crash n1\" is not a known fault",
       })
   void aWrongLineIsNamed(String line, String sentence) {
-    assertThatThrownBy(() -> SimScript.parse("# what it shows\n" + line))
+    assertThatThrownBy(() -> SimScript.parse("# a comment\n" + line))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(sentence.strip());
   }

@@ -162,7 +162,7 @@ public interface GoldenTrace {
             && line.kind() != TraceKind.DELIVER
             && line.kind() != TraceKind.IGNORED
             && !("store".equals(line.peer()) && !what.contains("unclear"))
-            && !what.startsWith("notes without a sync")
+            && !what.startsWith("commit marker (not synced)")
             && known.add(where + what.replaceAll("\\d+", "#"))) {
           text.append(where).append(": ").append(what).append('\n');
         }

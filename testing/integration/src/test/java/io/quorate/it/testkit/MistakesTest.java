@@ -75,7 +75,7 @@ final class MistakesTest {
         tried(Backends.RAFT, Mistakes.SellsWhatIsGone::new).seeds(1, 5);
     assertThatThrownBy(wrong::assertPasses)
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("\"stock is never negative\" is broken on n")
+        .hasMessageContaining("\"stock is never negative\" is violated on n")
         .hasMessageContaining("\"take ")
         .hasMessageContaining("no faults");
   }

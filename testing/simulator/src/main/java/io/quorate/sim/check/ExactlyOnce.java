@@ -45,11 +45,12 @@ public final class ExactlyOnce {
         return violated(operation, "was acknowledged, but never took effect");
       }
       if (operation.outcome() == Outcome.FAIL && index != null) {
-        return violated(operation, "was surely refused, but took effect at index " + index);
+        return violated(
+            operation, "was reported as not applied, but took effect at index " + index);
       }
       if (index != null && operation.index() != 0 && operation.index() != index) {
         return violated(
-            operation, "was told index " + operation.index() + ", but took effect at " + index);
+            operation, "returned index " + operation.index() + ", but took effect at " + index);
       }
     }
     return new Verdict.Passed(PROPERTY, commands, 0, effects.size());

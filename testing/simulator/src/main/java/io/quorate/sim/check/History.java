@@ -231,7 +231,7 @@ public final class History {
 
   private void end(int id, byte outcome, Object end, long nowNanos) {
     if (outcomes[id] != OPEN) {
-      throw new IllegalStateException("operation " + operation(id) + " ended already");
+      throw new IllegalStateException("operation " + operation(id) + " has already completed");
     }
     outcomes[id] = outcome;
     ends.set(id, end);

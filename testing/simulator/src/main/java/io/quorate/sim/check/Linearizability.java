@@ -104,7 +104,7 @@ public final class Linearizability {
     if (!open.isEmpty()) {
       String text =
           PROPERTY
-              + ": no answer within "
+              + ": no verdict within "
               + limits
               + " for "
               + open.size()
@@ -129,7 +129,7 @@ public final class Linearizability {
     Periods.Conflict conflict = periods.conflict();
     String begin = "not linearizable: key " + keyOf(key) + ", ";
     if (unwritten != null) {
-      String text = begin + "nobody can have written what " + unwritten + " saw";
+      String text = begin + "no operation wrote the value that " + unwritten + " read";
       return new Verdict.Violated(PROPERTY, List.of(unwritten), text);
     }
     if (conflict != null) {

@@ -115,7 +115,7 @@ public final class Models {
   }
 
   private static IllegalArgumentException unknown(String model, Call call) {
-    return new IllegalArgumentException(model + " does not know " + call);
+    return new IllegalArgumentException(model + " does not support " + call);
   }
 
   private enum KeyValue implements Model<Value> {

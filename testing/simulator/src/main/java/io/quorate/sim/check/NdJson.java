@@ -129,7 +129,7 @@ final class NdJson {
     if (fields.get(name) instanceof Long number) {
       return number;
     }
-    throw new IOException("no number " + name + " in " + line);
+    throw new IOException("missing numeric field " + name + " in " + line);
   }
 
   private static String text(Map<String, @Nullable Object> fields, String name, String line)
@@ -137,7 +137,7 @@ final class NdJson {
     if (fields.get(name) instanceof String text) {
       return text;
     }
-    throw new IOException("no text " + name + " in " + line);
+    throw new IOException("missing string field " + name + " in " + line);
   }
 
   private static void string(StringBuilder out, String text) {
@@ -235,7 +235,7 @@ final class NdJson {
       };
     }
     if (at + 4 > line.length()) {
-      throw new IOException("line ends in an escape: " + line);
+      throw new IOException("incomplete escape sequence: " + line);
     }
     char value = (char) Integer.parseInt(line.substring(at, at + 4), 16);
     at += 4;
@@ -247,7 +247,7 @@ final class NdJson {
       at++;
     }
     if (at >= line.length()) {
-      throw new IOException("line ends too early: " + line);
+      throw new IOException("unexpected end of line: " + line);
     }
     return line.charAt(at);
   }

@@ -38,7 +38,14 @@ public final class NoLostWrites {
       }
     }
     if (count > 0) {
-      String text = PROPERTY + ": " + count + " of " + acknowledged + " are, such as " + lost;
+      String text =
+          PROPERTY
+              + ": "
+              + count
+              + " of "
+              + acknowledged
+              + " acknowledged writes are missing, including "
+              + lost;
       return new Verdict.Violated(PROPERTY, lost, text);
     }
     return new Verdict.Passed(PROPERTY, acknowledged, 0, 0);

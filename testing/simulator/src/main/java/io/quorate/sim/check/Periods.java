@@ -225,8 +225,8 @@ final class Periods {
       return null;
     }
     String before =
-        a == null ? "it was there at first" : a + " had ended before " + b + " was called";
-    String after = "; and after it, because " + c + " had ended before " + d + " was called";
+        a == null ? "it is the initial value" : a + " completed before " + b + " was invoked";
+    String after = "; and after it, because " + c + " completed before " + d + " was invoked";
     List<Operation> window =
         Stream.of(one.writer, two.writer, a, b, c, d)
             .filter(Objects::nonNull)

@@ -43,12 +43,15 @@ record Picture(
 
   String draw() {
     StringBuilder out = new StringBuilder();
-    out.append("not linearizable: key ").append(key).append(", wrong once #").append(last.id());
+    out.append("not linearizable: key ")
+        .append(key)
+        .append(", first violation when #")
+        .append(last.id());
     out.append(" (").append(last.call().text()).append(" = ").append(answer(last));
-    out.append(", client ").append(last.client()).append(") has ended\n");
-    out.append("the best order places ")
+    out.append(", client ").append(last.client()).append(") completes\n");
+    out.append("the longest valid order has ")
         .append(placedCount)
-        .append(" operations, then the state is ");
+        .append(" operations and leads to state ");
     out.append(state).append('\n');
     if (!placed.isEmpty()) {
       out.append("  it ends with: ").append(texts(placed)).append('\n');

@@ -84,11 +84,11 @@ public final class SessionMonotonic {
         PROPERTY
             + ": "
             + operation
-            + " was told index "
+            + " returned index "
             + operation.index()
             + ", after "
             + floor
-            + " had been told "
+            + " had returned "
             + floor.index()
             + "\n\n"
             + Picture.table(window, Long.MAX_VALUE, List.of(operation));

@@ -62,7 +62,7 @@ public final class StaleReads {
       S before = at(ofKey, effect.index(), model);
       S after = model.step(before, operation.call(), operation.answer());
       if (after == null) {
-        String text = " was answered, but the log gives another answer in state ";
+        String text = " returned a result that does not match the log; the preceding state is ";
         return violated(operation, text + model.describe(before));
       }
       ofKey.put(effect.index(), after);
@@ -78,12 +78,13 @@ public final class StaleReads {
       checked++;
       S state = at(states.get(operation.call().key()), operation.index() + 1, model);
       if (model.step(state, operation.call(), operation.answer()) == null) {
-        String text = " saw what the log does not give at index " + operation.index() + ": ";
+        String text =
+            " read a value that does not match the log at index " + operation.index() + ": ";
         return violated(operation, text + model.describe(state));
       }
       long least = least(operation, consistency, told, slackNanos);
       if (operation.index() < least) {
-        String text = " saw index " + operation.index() + ", but must see " + least + " at least";
+        String text = " saw index " + operation.index() + ", but must see " + least + " or later";
         return violated(operation, text);
       }
     }

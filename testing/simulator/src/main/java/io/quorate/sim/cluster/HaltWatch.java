@@ -40,12 +40,12 @@ final class HaltWatch implements Observer {
   @Override
   public void onStandAside(String reason) {
     world.coverage().hit("node.stands aside");
-    tell("stands aside: " + reason);
+    tell("is excluded from the quorum: " + reason);
     if (oracle.isRemoved(node.id())) {
       world.coverage().hit("members.removed stops");
       node.switchOff();
     } else if (!node.isRolledBack() && world.failure() == null) {
-      failSoon("stands aside with all its memory: " + reason);
+      failSoon("is excluded from the quorum although it lost no data: " + reason);
     }
   }
 
@@ -53,7 +53,7 @@ final class HaltWatch implements Observer {
   public void onHalt(String reason) {
     tell("halted: " + reason);
     if (!node.redeployIfTooOld(reason) && !node.mayHalt() && world.failure() == null) {
-      failSoon("halted for no reason of ours: " + reason);
+      failSoon("halted unexpectedly: " + reason);
     }
     node.restartSoon();
   }

@@ -93,7 +93,7 @@ final class ServerCalls implements ReplySink {
    */
   void breakConnection() {
     Refusal broken =
-        Refusal.of(RefusalCode.INDETERMINATE, "the connection broke before an answer came");
+        Refusal.of(RefusalCode.INDETERMINATE, "the connection closed before a response arrived");
     for (Open call : open.values()) {
       back.carry(64, () -> call.sink.refused(call.tag, broken));
     }

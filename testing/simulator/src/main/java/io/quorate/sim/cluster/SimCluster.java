@@ -230,7 +230,7 @@ public final class SimCluster {
   public SimNode node(NodeId id) {
     SimNode node = nodes.get(id);
     if (node == null) {
-      throw new IllegalArgumentException("no node " + id + " among " + members);
+      throw new IllegalArgumentException("unknown node " + id + "; the members are " + members);
     }
     return node;
   }

@@ -178,7 +178,7 @@ final class SimConnections implements GatewayDirectory {
             door.flush();
           });
       if (!there) {
-        Refusal gone = Refusal.of(RefusalCode.INDETERMINATE, "nobody listens at " + node.id());
+        Refusal gone = Refusal.of(RefusalCode.INDETERMINATE, "connection refused by " + node.id());
         back(32, () -> sink.refused(tag, gone));
       }
     }

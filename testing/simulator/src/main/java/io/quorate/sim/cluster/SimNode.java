@@ -623,7 +623,7 @@ public final class SimNode implements VirtualHost.Machine {
     } catch (SimulatedCrash cut) {
       onPowerCut(cut);
     } catch (RuntimeException bug) {
-      world.fail(id + " throws at its caller: " + Thrown.describe(bug));
+      world.fail(id + " threw an exception to its caller: " + Thrown.describe(bug));
     }
   }
 

@@ -192,7 +192,11 @@ final class VirtualHost implements ActorHost {
       }
       restless = due <= now.monotonicNanos() + 1_000 ? restless + 1 : 0;
       if (restless > RESTLESS_TURNS_MAX) {
-        world.fail(name + " asked for " + restless + " turns at once, one after the other");
+        world.fail(
+            name
+                + " is busy-looping: it requested "
+                + restless
+                + " consecutive turns without delay");
       } else if (again || due <= now.monotonicNanos()) {
         request(world.now() + machine.delayNanos(name));
       } else if (due != Long.MAX_VALUE) {

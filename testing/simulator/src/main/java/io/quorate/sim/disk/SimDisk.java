@@ -542,7 +542,7 @@ public final class SimDisk {
     for (Entry entry : write.repair()) {
       Check.that(
           entry.hash().equals(hashAt(entry.slot())) && entry.slot() > base.slot(),
-          "repairs slot %s with what never stood there",
+          "repair of slot %s does not match the original entry",
           entry.slot());
       set(entry.slot(), Stored.whole(entry));
     }
@@ -550,7 +550,10 @@ public final class SimDisk {
     long truncateFrom = write.truncateFrom();
     if (truncateFrom > 0) {
       Check.that(
-          truncateFrom > base.slot(), "truncates from %s, base %s", truncateFrom, base.slot());
+          truncateFrom > base.slot(),
+          "cannot truncate from slot %s: the log base is slot %s",
+          truncateFrom,
+          base.slot());
       if (truncateFrom <= lastSlot()) {
         beforeTruncation = new BeforeTruncation(base, List.copyOf(log));
         if (write.base() == null) { // otherwise a snapshot replaces the log
@@ -568,13 +571,13 @@ public final class SimDisk {
     for (Entry entry : write.append()) {
       Check.that(
           entry.slot() == lastSlot() + 1,
-          "writes slot %s behind slot %s: a hole in the log on disk",
+          "appending slot %s after slot %s would leave a hole in the log on disk",
           entry.slot(),
           lastSlot());
       ChainHash before = lastSlot() == base.slot() ? base.hash() : at(lastSlot()).entry().hash();
       Check.that(
           entry.parentHash().equals(before),
-          "log on disk would not chain: %s after %s",
+          "broken hash chain on disk: %s does not follow %s",
           entry,
           before);
       log.add(Stored.whole(entry));
@@ -584,14 +587,17 @@ public final class SimDisk {
 
   private void moveBase(LogBase newBase) {
     Check.that(
-        newBase.slot() >= base.slot(), "base goes back to %s from %s", newBase.slot(), base.slot());
+        newBase.slot() >= base.slot(),
+        "the log base moved backwards to slot %s from slot %s",
+        newBase.slot(),
+        base.slot());
     if (newBase.slot() >= lastSlot()) {
       log.clear();
     } else {
       ChainHash there = hashAt(newBase.slot());
       Check.that(
           newBase.hash().equals(there),
-          "base %s is not our log, which has %s",
+          "new base %s does not match the log, which has hash %s",
           newBase,
           "" + there);
       log.subList(0, (int) (newBase.slot() - base.slot())).clear();

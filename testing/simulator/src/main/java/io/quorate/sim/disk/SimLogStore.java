@@ -70,7 +70,7 @@ public final class SimLogStore implements LogStore {
     for (long slot = baseSlot + 1; slot <= disk.lastSlot(); slot++) {
       Entry entry = sound(slot);
       if (entry != null && !entry.parentHash().equals(head.hash())) {
-        throw new StorageFault("slot " + slot + " does not continue the log");
+        throw new StorageFault("slot " + slot + " does not chain to the previous entry");
       }
       if (entry == null) {
         Entry written = header(slot);

@@ -64,7 +64,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   public InputStream open(SnapshotRef snapshot) {
     StoredSnapshot stored = find(snapshot);
     if (stored == null) {
-      throw new StorageFault(snapshot + " is not there");
+      throw new StorageFault(snapshot + " does not exist");
     }
     return stored.damaged
         ? new InputStream() {

@@ -136,7 +136,11 @@ public record Fault(
 
   private static IllegalArgumentException wrong(String line, String begin) {
     return new IllegalArgumentException(
-        "\"" + line + "\" must read: " + begin + " WHAT [WHERE [WHERE]] [by AMOUNT] [for TIME]");
+        "\""
+            + line
+            + "\" is malformed; expected: "
+            + begin
+            + " FAULT [TARGET [TARGET]] [by AMOUNT] [for TIME]");
   }
 
   private static Fault parse(
@@ -161,12 +165,13 @@ public record Fault(
       } else if (other.equals("-")) {
         other = place(kind, words[i]);
       } else {
-        throw new IllegalArgumentException("\"" + words[i] + "\" is one word too many: " + line);
+        throw new IllegalArgumentException(
+            "\"" + words[i] + "\" is an unexpected argument in: " + line);
       }
     }
     if (kind == FaultKind.WRITE && !place.matches("[1-9][0-9]{0,8}")) {
       throw new IllegalArgumentException(
-          "\"" + line + "\" must name a number from 1 to 999999999, as in: at 2s write 7");
+          "\"" + line + "\" requires a value from 1 to 999999999, for example: at 2s write 7");
     }
     if (kind == FaultKind.DRIFT && (amount < -DRIFT_PPM_MAX || amount > DRIFT_PPM_MAX)) {
       throw new IllegalArgumentException(
@@ -174,7 +179,9 @@ public record Fault(
     }
     if (kind == FaultKind.DEPLOY && (amount < 1 || amount > Integer.MAX_VALUE)) {
       throw new IllegalArgumentException(
-          "\"" + line + "\" must name a positive version, as in: at 2s deploy n1 by 2 for 100ms");
+          "\""
+              + line
+              + "\" requires a positive version, for example: at 2s deploy n1 by 2 for 100ms");
     }
     return new Fault(kind, atNanos, place, other, amount, duration, when, "");
   }
@@ -205,6 +212,6 @@ public record Fault(
       known.append(known.isEmpty() ? "" : ", ").append(kind.word());
     }
     throw new IllegalArgumentException(
-        "\"" + word + "\" in \"" + line + "\" is no fault; those known are " + known);
+        "\"" + word + "\" in \"" + line + "\" is not a known fault; use one of " + known);
   }
 }

@@ -223,7 +223,7 @@ public final class FaultFamilies {
       }
       default ->
           throw new IllegalArgumentException(
-              "fault family \"" + family + "\" is unknown; there are " + ALL);
+              "fault family \"" + family + "\" is unknown; use one of " + ALL);
     };
   }
 

@@ -206,7 +206,7 @@ public final class FaultInjector {
     SimBucket bucket = cluster.bucket();
     if (bucket == null) {
       throw new IllegalArgumentException(
-          "\"" + fault + "\" needs a backend whose log is in an object store");
+          "\"" + fault + "\" requires a backend that uses an object store");
     }
     return bucket;
   }
@@ -315,7 +315,7 @@ public final class FaultInjector {
         fault.place(),
         node -> {
           if (fault.kind() != FaultKind.RESTART && !node.isUp()) {
-            striking.spares(node.id() + " does not run");
+            striking.spares(node.id() + " is not running");
           }
           switch (fault.kind()) {
             case CRASH -> {
@@ -418,7 +418,7 @@ public final class FaultInjector {
   private void damage(Fault fault, SimNode node) {
     if (!expend(node)) {
       world.coverage().hit("fault.spared a disk");
-      striking.spares(node.id() + " is spared: too few whole disks would be left");
+      striking.spares(node.id() + " is skipped: too few intact disks would remain");
       return;
     }
     node.expectHalt();
@@ -457,7 +457,7 @@ public final class FaultInjector {
   private void rollBack(Fault fault, SimNode node) {
     if (!expend(node)) {
       world.coverage().hit("fault.spared a disk");
-      striking.spares(node.id() + " is spared: too few whole disks would be left");
+      striking.spares(node.id() + " is skipped: too few intact disks would remain");
       return;
     }
     SimDisk.Copy copy = (fault.amount() == 1 ? new SimDisk() : node.disk()).copy();
@@ -482,7 +482,7 @@ public final class FaultInjector {
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
     if (!hasMajorityQuorums() || !cluster.mayDamage(node.id(), slot) || !disk.isWhole(slot)) {
       world.coverage().hit("fault.spared an entry");
-      striking.spares(node.id() + " is spared: too few whole copies would be left");
+      striking.spares(node.id() + " is skipped: too few intact copies would remain");
       return;
     }
     switch (fault.kind()) {

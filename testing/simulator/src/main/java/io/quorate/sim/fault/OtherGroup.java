@@ -104,7 +104,8 @@ final class OtherGroup {
       if (refusal == null) {
         world.fail(node.id() + " accepts " + caller.name + " of another group");
       } else if (!Arrays.equals(before, node.disk().members().read())) {
-        world.fail(node.id() + " stores a claim of " + caller.name + " of another group");
+        world.fail(
+            node.id() + " persists handshake data from " + caller.name + " of another group");
       }
     }
   }

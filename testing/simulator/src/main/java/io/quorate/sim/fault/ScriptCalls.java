@@ -7,11 +7,11 @@ public interface ScriptCalls {
 
   /** Submits a write of the given value. */
   default void write(long value) {
-    throw new IllegalArgumentException("\"write\" needs the simulator's own state machine");
+    throw new IllegalArgumentException("\"write\" requires the built-in key-value state machine");
   }
 
   /** Reads the number that was written last, linearizably. */
   default void read() {
-    throw new IllegalArgumentException("\"read\" needs the simulator's own state machine");
+    throw new IllegalArgumentException("\"read\" requires the built-in key-value state machine");
   }
 }

@@ -61,7 +61,8 @@ public final class Times {
   }
 
   private static IllegalArgumentException wrong(String text) {
-    return new IllegalArgumentException("\"" + text + "\" is no time such as 2s, 1.5s or 300ms");
+    return new IllegalArgumentException(
+        "\"" + text + "\" is not a valid duration; use a value such as 2s, 1.5s or 300ms");
   }
 
   /** Removes the spaces between numbers and their time units. */

@@ -61,7 +61,7 @@ public record Trigger(String who, Deed deed, String message) {
     throw new IllegalArgumentException(
         "\""
             + line
-            + "\" must say what to wait for: when n2 leads, when another leads, when n2 commits,"
+            + "\" has no valid trigger; use: when n2 leads, when another leads, when n2 commits,"
             + " when an entry is committed, or when n2 sends MESSAGE");
   }
 

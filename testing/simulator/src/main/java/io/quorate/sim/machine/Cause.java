@@ -9,26 +9,27 @@ package io.quorate.sim.machine;
  */
 public enum Cause {
   /** Replays match at the same wall-clock time, but differ at different times. */
-  CLOCK("it reads a clock; take the time from context.time()"),
+  CLOCK("it reads a clock; use context.time() instead"),
   /** Replays differ even at the same wall-clock time. */
   CHANCE(
-      "it depends on chance, a fine clock such as Instant.now(), the identity of objects or a"
-          + " static field; draw from context.random(), take the time from context.time(), and"
-          + " keep all state in fields of the state machine"),
+      "it depends on random numbers, a high-resolution clock such as Instant.now(), object identity"
+          + " or a static field; use context.random() and context.time(), and keep all state in"
+          + " instance fields"),
   /** Replays produce the same bytes in a different order. */
   ORDER("it depends on the order of a HashMap or HashSet; use a TreeMap or a LinkedHashMap"),
   /** Enum constants have different hash codes in each JVM. */
   ORDER_OF_ENUMS(
-      "it depends on the order of a HashMap or HashSet whose elements hash otherwise in another"
-          + " JVM, as enum constants do, or on a static field; use an EnumMap or a TreeMap"),
+      "it depends on the order of a HashMap or HashSet whose keys hash differently in each JVM"
+          + " (such as enum constants), or on a static field; use an EnumMap or a TreeMap"),
   /** A copy restored from a snapshot behaves differently. */
-  SNAPSHOT("a field is missing in the snapshot, or restore() does not bring it back"),
+  SNAPSHOT("a field is missing in the snapshot, or restore() does not read it"),
   /** A restored copy behaves differently if it was not empty before the restore. */
   LEFTOVERS("restore() leaves some of the old state in place; clear it first"),
   /** Later commands modify a captured snapshot. */
-  LIVE_VIEW("what capture() returned changed with the next command; copy the state in capture()"),
+  LIVE_VIEW(
+      "a later command modified the state that capture() returned; copy the state in capture()"),
   /** A query modifies the state. */
-  QUERY("query() changes the state; only apply() may"),
+  QUERY("query() changes the state; modify state only in apply()"),
   /** A result changes after it was returned. */
   RESULT("apply() returned an array that it changed later; return a copy"),
   /** The behavior changes with the JVM's default time zone. */

@@ -61,12 +61,12 @@ final class Examination {
       CommandOutcome outcome = applied.again(model);
       String difference = applied.outcome().difference(outcome);
       if (difference != null) {
-        return "applied once more, another " + difference + " came of " + log.text(applied);
+        return "replay produced a different " + difference + " for " + log.text(applied);
       }
       for (Question question : questions.getOrDefault(applied.index(), List.of())) {
         if (!Arrays.equals(question.answer(), model.query(question.query().clone(), question))) {
-          return "a query was answered otherwise than a state machine does that applied all"
-              + " commands up to "
+          return "a query result differs from that of a state machine that replayed all commands up"
+              + " to "
               + log.text(applied);
         }
       }
@@ -98,10 +98,11 @@ final class Examination {
       Reached ofCopy = Reached.by(copy, applied);
       Reached ofModel = Reached.by(model, applied);
       if (!Arrays.equals(before, States.written(captured))) {
-        return new Finding(Cause.LIVE_VIEW, "a snapshot from before " + log.text(applied));
+        return new Finding(
+            Cause.LIVE_VIEW, "a captured snapshot was modified by " + log.text(applied));
       }
       if (last != null && last.resultHasChanged()) {
-        return new Finding(Cause.RESULT, "an earlier result, by " + log.text(applied));
+        return new Finding(Cause.RESULT, "an earlier result was modified by " + log.text(applied));
       }
       finding = compareCopies(ofModel, ofCopy, before, used, applied);
       if (finding != null) {
@@ -191,8 +192,7 @@ final class Examination {
   }
 
   private Finding finding(Cause cause, String difference, Applied applied) {
-    return new Finding(
-        cause, "another " + difference + " when it was applied again: " + log.text(applied));
+    return new Finding(cause, "a different " + difference + " on replay of " + log.text(applied));
   }
 
   /** Replays with reloaded classes, to find behavior that differs only between JVMs. */

@@ -161,15 +161,21 @@ final class MachineClient<C, Q> {
     proved |= proving;
     log.onKnown(receipt.index());
     Applied applied = log.at(receipt.index());
-    String what = "c" + number + " was told of " + setup.words().command().apply(command);
+    String what =
+        "c" + number + " received a receipt for " + setup.words().command().apply(command);
     if (applied == null || !Arrays.equals(applied.command(), command)) {
-      world.fail(what + " that it took effect at " + receipt.index() + ", where it did not");
+      world.fail(
+          what + " with index " + receipt.index() + ", but the command was not applied there");
     } else if (receipt.index() <= floor) {
-      world.fail(what + " that it took effect at " + receipt.index() + ", before it was called");
+      world.fail(
+          what
+              + " with index "
+              + receipt.index()
+              + ", which was applied before the command was submitted");
     } else if (!Arrays.equals(applied.outcome().result(), receipt.result())) {
       world.fail(
           what
-              + " another result than it came to: "
+              + " with the wrong result: "
               + setup.words().result().apply(receipt.result())
               + " instead of "
               + applied.outcome().text(setup.words()));
@@ -209,13 +215,13 @@ final class MachineClient<C, Q> {
             world.fail(
                 "c"
                     + number
-                    + " was answered "
+                    + " got a stale result for "
                     + setup.words().query().apply(query)
-                    + " from the state at "
+                    + ": it read index "
                     + question.index()
-                    + " when "
+                    + ", but index "
                     + floor
-                    + " was known to be applied");
+                    + " was already applied");
           }
         });
   }

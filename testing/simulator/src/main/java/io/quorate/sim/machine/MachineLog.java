@@ -46,11 +46,11 @@ final class MachineLog {
     if (difference != null) {
       fail(
           applied,
-          "replicas came apart: "
+          "replicas diverged: "
               + node
-              + " came to another "
+              + " produced a different "
               + difference
-              + " than the first one by ");
+              + " than the first replica for ");
     }
   }
 

@@ -139,7 +139,7 @@ public final class MachineWork<M extends StateMachine, C, Q> implements Work {
       }
     }
     if (finding != null) {
-      world.fail("the state machine is not fit for replicas: " + finding.cause().text());
+      world.fail("the state machine is unsafe to replicate: " + finding.cause().text());
     }
   }
 

@@ -148,7 +148,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
         .invariants()
         .forEach((name, invariant) -> {
           if (!holds(invariant)) {
-            String what = "the invariant \"" + name + "\" is broken on " + node + " by ";
+            String what = "the invariant \"" + name + "\" is violated on " + node + " by ";
             if (applied == null) {
               world.fail(what + "a snapshot");
             } else {

@@ -131,7 +131,8 @@ public final class MemoryLogStore implements LogStore {
       try {
         return EntryHeader.decode(header == null ? new byte[0] : header);
       } catch (CorruptEntry e) {
-        throw new StorageFault("slot " + slot + " and its header: " + e.getMessage(), e);
+        throw new StorageFault(
+            "slot " + slot + " and its header copy are corrupt: " + e.getMessage(), e);
       }
     }
   }
@@ -151,7 +152,7 @@ public final class MemoryLogStore implements LogStore {
       for (long slot = disk.base.slot() + 1; slot <= disk.lastSlot(); slot++) {
         Entry entry = disk.sound(slot);
         if (entry != null && !entry.parentHash().equals(head.hash())) {
-          throw new StorageFault("slot " + slot + " does not link to the one before it");
+          throw new StorageFault("slot " + slot + " does not chain to the previous entry");
         }
         if (entry == null) {
           EntryHeader header = disk.header(slot);
@@ -211,7 +212,7 @@ public final class MemoryLogStore implements LogStore {
     for (Entry entry : write.repair()) {
       if (!disk.frames.containsKey(entry.slot())
           || !disk.header(entry.slot()).hash().equals(entry.hash())) {
-        throw new StorageFault(entry + " never stood in this log");
+        throw new StorageFault(entry + " does not match the entry that it should repair");
       }
       disk.put(entry);
     }

@@ -48,7 +48,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     public synchronized boolean corrupt(SnapshotRef snapshot, long offset) {
       byte[] bytes = complete.get(snapshot);
       if (bytes == null) {
-        throw new IllegalArgumentException("no " + snapshot);
+        throw new IllegalArgumentException("snapshot not found: " + snapshot);
       }
       byte[] damaged = bytes.clone();
       damaged[(int) offset] ^= 0x10;

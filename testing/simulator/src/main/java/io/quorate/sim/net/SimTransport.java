@@ -135,7 +135,8 @@ public final class SimTransport implements Transport {
       try {
         message = codec.decode(frame.messages().get(i));
       } catch (MalformedMessage e) {
-        world.fail("the codec refuses its own " + frame.names().get(i) + ": " + e.getMessage());
+        world.fail(
+            "the codec cannot decode its own " + frame.names().get(i) + ": " + e.getMessage());
         return;
       }
       if (!(message instanceof VerifyMessage)) {

@@ -181,7 +181,7 @@ public final class SimBucket {
         ? new Object() {
           @Override
           public String toString() {
-            return shown + ", which " + sent.node() + " does not hear";
+            return shown + ", response to " + sent.node() + " lost";
           }
         }
         : shown;

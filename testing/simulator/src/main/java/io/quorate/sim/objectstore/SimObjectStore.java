@@ -61,7 +61,7 @@ public final class SimObjectStore implements ObjectStore {
     waiting.removeIf(SimRequest::answered);
     waiting.add(sent);
     world.after(
-        timeoutNanos, () -> bucket.answer(sent, new ObjectResult.Unclear("no answer in time")));
+        timeoutNanos, () -> bucket.answer(sent, new ObjectResult.Unclear("the request timed out")));
     if (!bucket.caught(sent)) {
       plan(sent, timeoutNanos);
     }

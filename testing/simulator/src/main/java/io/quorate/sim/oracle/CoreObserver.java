@@ -119,7 +119,8 @@ public final class CoreObserver {
     switch (event) {
       case Event.Applied done -> {
         if (done.slot() > committed) {
-          world.fail(node + " applied slot " + done.slot() + " beyond its commit " + committed);
+          world.fail(
+              node + " applied slot " + done.slot() + " beyond its commit slot " + committed);
         }
         if (done.slot() < applied) {
           world.fail(node + " applied slot " + done.slot() + " after " + applied);
@@ -155,7 +156,7 @@ public final class CoreObserver {
 
   void committing(long slot) {
     if (slot < committed) {
-      world.fail(node + " goes back from commit " + committed + " to " + slot);
+      world.fail(node + " moves its commit slot backwards from " + committed + " to " + slot);
     }
     committed = Math.max(committed, slot);
   }
@@ -179,13 +180,18 @@ public final class CoreObserver {
     LogBase base = write.base();
     boolean replaced = base != null && base.slot() >= kept; // by a snapshot, in one write
     if (write.truncateFrom() > 0 && write.truncateFrom() <= kept && !replaced) {
-      world.fail(node + " truncates from slot " + write.truncateFrom() + ", its commit is " + kept);
+      world.fail(
+          node
+              + " truncates from slot "
+              + write.truncateFrom()
+              + ", but has committed through slot "
+              + kept);
     }
   }
 
   void roleChanging(RoleChange change) {
     if (change.epoch() < epoch) {
-      world.fail(node + " goes back from epoch " + epoch + " to " + change.epoch());
+      world.fail(node + " moves its epoch backwards from " + epoch + " to " + change.epoch());
     }
     epoch = change.epoch();
     if (leads && change.role() != Role.LEADER) {
@@ -261,13 +267,13 @@ public final class CoreObserver {
             && status.durableSlot() <= status.lastSlot()
             && status.firstSlot() <= status.lastSlot() + 1;
     if (!ordered) {
-      world.fail(node + " has commit or durable beyond its log: " + status);
+      world.fail(node + " has a commit or durable slot beyond the end of its log: " + status);
     }
     if (before != null && status.epoch() < before.epoch()) {
-      world.fail(node + " goes back in epoch: " + status + " after " + before);
+      world.fail(node + " reports a lower epoch than before: " + status + " after " + before);
     }
     if (before != null && status.commitSlot() < before.commitSlot()) {
-      world.fail(node + " goes back in commit: " + status + " after " + before);
+      world.fail(node + " reports a lower commit slot than before: " + status + " after " + before);
     }
   }
 }

@@ -191,24 +191,28 @@ public final class Oracle {
     if (known != null) {
       if (!known.hash().equals(entry.hash())) {
         world.fail(
-            "two logs: at slot "
+            "logs diverge: at slot "
                 + slot
                 + " "
                 + node
                 + " commits "
                 + entry
-                + ", committed is "
+                + ", but the committed entry is "
                 + known);
       }
       return;
     }
     if (slot != committed.size() + 1) {
       world.fail(
-          node + " commits slot " + slot + ", but nobody committed slot " + (committed.size() + 1));
+          node
+              + " commits slot "
+              + slot
+              + ", but no replica committed slot "
+              + (committed.size() + 1));
       return;
     }
     if (denied.contains(entry.hash())) {
-      world.fail(node + " commits " + entry + ", whose callers were told that it never would be");
+      world.fail(node + " commits " + entry + ", which was reported to clients as not committed");
       return;
     }
     checkDurable(node, entry);
@@ -296,7 +300,7 @@ public final class Oracle {
     denied.add(entry.hash());
     Entry known = entry(entry.slot());
     if (known != null && known.hash().equals(entry.hash())) {
-      world.fail(node + " says of the committed " + entry + " that it never will be");
+      world.fail(node + " reports a committed entry as not committed: " + entry);
     }
   }
 
@@ -346,7 +350,7 @@ public final class Oracle {
       conflict = true;
       Entry known = entry(entry.slot());
       if (known != null && known.hash().equals(entry.hash())) {
-        world.fail(node + " throws away the committed " + entry);
+        world.fail(node + " discards the committed " + entry);
       }
     }
     if (!write.repair().isEmpty()) {
@@ -370,7 +374,7 @@ public final class Oracle {
     ChainHash hash = snapshot.hash();
     Entry known = entry(snapshot.slot());
     if (known == null || !known.hash().equals(hash)) {
-      world.fail(node + " has " + snapshot + " of a log that is not the committed one");
+      world.fail(node + " has " + snapshot + ", which does not match the committed log");
     }
     SnapshotRef other = snapshots.putIfAbsent(snapshot.slot(), snapshot);
     if (comparesSnapshots && other != null && !Arrays.equals(other.sha256(), snapshot.sha256())) {
@@ -379,7 +383,7 @@ public final class Oracle {
               + snapshot.slot()
               + ": "
               + node
-              + " has another snapshot of state, sessions, timers and effects");
+              + " has a different snapshot of state, sessions, timers and effects");
     }
   }
 
@@ -393,7 +397,7 @@ public final class Oracle {
     }
     Long known = digests.putIfAbsent(index, digest);
     if (known != null && known != digest) {
-      world.fail("states differ after command " + index + ": " + node + " has another digest");
+      world.fail("states differ after command " + index + ": " + node + " has a different digest");
     }
   }
 
@@ -409,14 +413,19 @@ public final class Oracle {
     }
     Long known = outboxes.putIfAbsent(slot, digest);
     if (known != null && known != digest) {
-      world.fail("timers or effects differ after slot " + slot + ": " + node + " has others");
+      world.fail(
+          "timers or effects differ after slot "
+              + slot
+              + ": "
+              + node
+              + " does not match the other replicas");
     }
   }
 
   private SimDisk disk(NodeId node) {
     SimDisk disk = disks.get(node);
     if (disk == null) {
-      throw new IllegalStateException("no disk of " + node);
+      throw new IllegalStateException("no disk for node " + node);
     }
     return disk;
   }
@@ -449,7 +458,7 @@ public final class Oracle {
           parts.add("append " + first + ".." + write.append().getLast().slot());
         }
         return write.isNote()
-            ? "notes without a sync: committed through " + write.committed()
+            ? "commit marker (not synced): committed through " + write.committed()
             : String.join("; ", parts);
       }
     };

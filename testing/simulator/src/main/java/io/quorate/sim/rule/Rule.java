@@ -23,19 +23,19 @@ public enum Rule {
   LAST_TERM(
       "last-term",
       "Prefer the later term to the longer log",
-      "voters take the longest log for the best one",
+      "voters prefer the longest log, regardless of its last term",
       "raft"),
   /** VRR, §4.2. */
   LAST_NORMAL_VIEW(
       "last-normal-view",
       "Choose the log by view before length",
-      "a new primary takes the longest log, whatever view it is of",
+      "a new primary chooses the longest log, regardless of its view",
       "vsr"),
   /** Applies to all protocols that keep their log on disks. */
   SYNC(
       "sync",
       "Promise only what is durable",
-      "replicas acknowledge entries before their disks have them",
+      "replicas acknowledge entries before syncing them to disk",
       "raft",
       "vsr",
       "paxos"),
@@ -43,26 +43,26 @@ public enum Rule {
   SEAL(
       "seal",
       "Seal before taking over",
-      "a new leader leaves the old leader's part of the log open, and late writes still succeed"
-          + " there",
+      "a new leader does not seal the old epoch, so the old leader's late writes still succeed",
       "s3"),
   /** A 412 may be caused by the leader's own earlier attempt. */
   READ_BACK(
       "read-back",
       "Read back what is unclear",
-      "a leader takes each 412 for a defeat, though its own entry may be there",
+      "a leader treats every 412 as lost leadership, even if the existing object is its own entry",
       "s3"),
   /** A completed write is not committed while an earlier one is in flight. */
   NO_GAPS(
       "no-gaps",
       "Acknowledge without gaps",
-      "each request that ends is a commit, though one before it may still fail",
+      "a leader commits each entry when its PUT succeeds, even though an earlier PUT may still"
+          + " fail",
       "s3"),
   /** Paxos Made Simple, P2c. */
   HIGHEST_BALLOT(
       "highest-ballot",
       "Propose what was accepted last",
-      "a new leader proposes the first value that it finds, whatever ballot it is of",
+      "a new leader proposes the first value that it finds, regardless of its ballot",
       "paxos");
 
   private static @Nullable Rule off;
@@ -155,9 +155,9 @@ public enum Rule {
       }
     }
     throw new IllegalArgumentException(
-        "there is no rule \""
+        "unknown rule \""
             + word
-            + "\" to leave out; there are: "
+            + "\"; use one of: "
             + Arrays.stream(values()).map(Rule::word).collect(Collectors.joining(", ")));
   }
 }

@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
  * checked throughout, and {@link #check} runs the final checks.
  *
  * <pre>{@code
- * Scenario story = Scenario.of(backend).nodes(3).seed(7).start();
- * SimNode old = story.leader();
- * story.isolate(old);
- * Pending write = story.client(1).put(1, 42);
- * story.until(() -> story.leader() != old, Duration.ofSeconds(5), "another leads");
- * story.heal();
- * story.await(write);
- * story.check();
+ * Scenario scenario = Scenario.of(backend).nodes(3).seed(7).start();
+ * SimNode old = scenario.leader();
+ * scenario.isolate(old);
+ * Pending write = scenario.client(1).put(1, 42);
+ * scenario.until(() -> scenario.leader() != old, Duration.ofSeconds(5), "new leader");
+ * scenario.heal();
+ * scenario.await(write);
+ * scenario.check();
  * }</pre>
  *
  * <p>If an invariant is violated, any method that advances time throws an {@link AssertionError}
@@ -131,7 +131,7 @@ public final class Scenario {
     /** Starts all replicas and waits for a leader. */
     public Scenario start() {
       Scenario scenario = startCold();
-      scenario.until(() -> scenario.cluster.leader() != null, BOUND, "somebody leads");
+      scenario.until(() -> scenario.cluster.leader() != null, BOUND, "a leader is elected");
       return scenario;
     }
   }
@@ -168,7 +168,8 @@ public final class Scenario {
   private Errands errands() {
     Errands errands = workload.errands();
     if (errands == null) {
-      throw new IllegalStateException("this story has no effects");
+      throw new IllegalStateException(
+          "effects are not enabled in this scenario; call Builder.effects()");
     }
     return errands;
   }
@@ -182,7 +183,7 @@ public final class Scenario {
   public SimNode leader() {
     SimNode leader = cluster.leader();
     if (leader == null) {
-      throw failed("nobody leads");
+      throw failed("there is no leader");
     }
     return leader;
   }
@@ -282,7 +283,7 @@ public final class Scenario {
     boolean reached = world.runUntil(condition, world.now() + bound.toNanos());
     verify();
     if (!reached) {
-      throw failed("not within " + bound + ": " + what);
+      throw failed("condition not met within " + bound + ": " + what);
     }
   }
 
@@ -295,13 +296,13 @@ public final class Scenario {
     until(
         () -> cluster.leader() != null && !old.contains(cluster.leader()),
         bound,
-        "another leads than " + old);
+        "a new leader replaces " + old);
     return leader();
   }
 
   /** Runs until an operation completes, and asserts that it succeeded. */
   public void await(Pending operation) {
-    until(operation::isDone, BOUND, operation + " ends");
+    until(operation::isDone, BOUND, operation + " completes");
     if (!operation.succeeded()) {
       throw failed(operation + " did not succeed");
     }

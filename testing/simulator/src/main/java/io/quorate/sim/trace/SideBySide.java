@@ -67,7 +67,7 @@ public final class SideBySide {
         text,
         "requests to the object store",
         line -> line.kind() == TraceKind.STORE && line.peer() == null);
-    count(text, "answers to clients", line -> line.kind() == TraceKind.REPLY);
+    count(text, "responses to clients", line -> line.kind() == TraceKind.REPLY);
     text.append(pad("longest time without a commit", LABEL));
     for (List<TraceLine> lines : runs) {
       text.append(pad(longestGapNanos(lines) / 1_000_000 + " ms", 12));

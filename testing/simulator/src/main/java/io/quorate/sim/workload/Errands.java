@@ -103,8 +103,8 @@ public final class Errands implements Receiver.Watcher {
           world.coverage().hit(there ? "timer.cancelled" : "timer.nothing to cancel");
           if (there != cancelled) {
             world.fail(
-                "timer %s is %s, but cancelling it at index %s says otherwise"
-                    .formatted(timer.name(), there ? "there" : "not there", index));
+                "timer %s is %s, but cancel() at index %s returned the opposite"
+                    .formatted(timer.name(), there ? "scheduled" : "not scheduled", index));
           }
         }
         case Request.Emit emitted -> emit(new Origin(index, ordinal++), emitted);
@@ -155,11 +155,16 @@ public final class Errands implements Receiver.Watcher {
       world.fail(what + " without having applied slot " + before + ", committed before it led");
     }
     if (!told.waits && told.settledIn <= attempt.epoch()) {
-      world.fail(what + ", but epoch " + told.settledIn + " noted that it is over");
+      world.fail(what + ", but epoch " + told.settledIn + " already settled it");
     }
     if (attempt.number() > told.failures + 1) {
       world.fail(
-          what + " for the " + attempt.number() + ". time after " + told.failures + " failures");
+          what
+              + " as attempt number "
+              + attempt.number()
+              + " after only "
+              + told.failures
+              + " failures");
     }
     TreeSet<Origin> line = lines.get(told.effect.key());
     if (told.waits && line != null && !line.first().equals(told.origin)) {
@@ -170,12 +175,12 @@ public final class Errands implements Receiver.Watcher {
 
   private void checkKey(String what, Told told, String key) {
     if (told.key != null && !told.key.equals(key)) {
-      world.fail(what + " by the key " + key + ", before by " + told.key);
+      world.fail(what + " with idempotency key " + key + ", but previously used " + told.key);
     }
     told.key = key;
     Told other = byKey.putIfAbsent(key, told);
     if (other != null && other != told) {
-      world.fail(what + " by the key of " + other);
+      world.fail(what + " with the idempotency key of " + other);
     }
   }
 
@@ -183,14 +188,14 @@ public final class Errands implements Receiver.Watcher {
   private void onSettled(Entry entry, Settlement settlement) {
     Told told = byOrigin.get(settlement.origin());
     if (told == null) {
-      world.fail(settlement + " is about an effect that no command emitted");
+      world.fail(settlement + " refers to an effect that no command emitted");
       return;
     }
     boolean counts = told.waits;
     switch (settlement) {
       case Settlement.Done done -> {
         if (told.key == null || !receiver.hasDone(told.key)) {
-          world.fail(told + " is noted as done, but its receiver has not done it");
+          world.fail(told + " is recorded as done, but its receiver never executed it");
         }
         if (counts) {
           settled(told, entry, "effect.done");
@@ -207,8 +212,10 @@ public final class Errands implements Receiver.Watcher {
           world.coverage().hit("effect.failed");
         }
       }
-      case Settlement.Again again -> throw new IllegalStateException("nobody asks for that here");
-      case Settlement.Dropped drop -> throw new IllegalStateException("nobody asks for that here");
+      case Settlement.Again again ->
+          throw new IllegalStateException("unexpected dead letter retry");
+      case Settlement.Dropped drop ->
+          throw new IllegalStateException("unexpected dead letter drop");
     }
   }
 
@@ -247,7 +254,7 @@ public final class Errands implements Receiver.Watcher {
   public @Nullable String overdue(long timeNanos) {
     for (Request.Schedule timer : timers.values()) {
       if (timer.dueNanos() <= timeNanos) {
-        return "timer " + timer.name() + " did not fire, though its time has come";
+        return "timer " + timer.name() + " is overdue and did not fire";
       }
     }
     return null;

@@ -193,12 +193,20 @@ public final class Ledger implements SimKv.Watcher {
     KvCommand command = operation.command;
     if (effect == null || effect.id() != operation.id) {
       world.fail(
-          operation.client + " was told " + operation + ", but that command is another: " + effect);
+          operation.client
+              + " received "
+              + operation
+              + ", but the log has a different command at that index: "
+              + effect);
     } else if (!effect.answer().equals(answer)) {
-      world.fail(operation + " was answered wrongly, the log gives " + effect.answer());
+      world.fail(
+          operation + " returned the wrong result; according to the log it is " + effect.answer());
     } else if (operation.index <= operation.knownIndex && command != null && command.once()) {
       world.fail(
-          operation + " took effect before index " + operation.knownIndex + ", known at its call");
+          operation
+              + " took effect before index "
+              + operation.knownIndex
+              + ", which was already applied when it was invoked");
     }
   }
 
@@ -209,9 +217,9 @@ public final class Ledger implements SimKv.Watcher {
     if (value != answer.value()) {
       world.fail(
           operation
-              + " read a value that was never there, the log gives "
+              + " read a value that does not match the log, which has "
               + value
-              + " at "
+              + " at index "
               + answer.index());
     }
     ReadConsistency consistency = operation.consistency;
@@ -335,7 +343,7 @@ public final class Ledger implements SimKv.Watcher {
     switch (operation.verdict) {
       case REFUSED -> {
         if (index != null) {
-          world.fail(operation + " was refused for sure, but took effect at index " + index);
+          world.fail(operation + " was reported as not applied, but took effect at index " + index);
         }
       }
       case DONE_WITHOUT_RESULT -> {

@@ -156,7 +156,7 @@ final class Operation {
     String end =
         found == null
             ? verdict.name()
-            : (found.ok() ? "" : "no, ") + found.value() + " at index " + index;
+            : (found.ok() ? "" : "mismatch, ") + found.value() + " at index " + index;
     return question() + " = " + end;
   }
 }

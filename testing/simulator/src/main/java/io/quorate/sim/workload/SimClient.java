@@ -264,7 +264,7 @@ final class SimClient {
           name
               + " lost its session after "
               + silentNanos / 1_000_000
-              + " ms of silence; it lives for "
+              + " ms of inactivity; expiry timeout in ms: "
               + options.sessionExpiry().toMillis());
     }
   }
@@ -366,6 +366,6 @@ final class SimClient {
     if (cause instanceof ConsensusException known) {
       return known;
     }
-    throw new IllegalStateException("a future ended with what is no answer", cause);
+    throw new IllegalStateException("a request failed with an unexpected exception", cause);
   }
 }

@@ -174,7 +174,7 @@ public final class World {
       timer.action = null;
       events++;
       if (events > eventsMax) {
-        fail("no end after " + eventsMax + " events");
+        fail("the simulation did not finish within " + eventsMax + " events");
         return false;
       }
       trace.mix(now);

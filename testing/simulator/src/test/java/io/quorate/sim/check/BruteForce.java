@@ -5,7 +5,7 @@ package io.quorate.sim.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tries every order of every subset, as the definition says; for histories of one key. */
+/** A reference linearizability checker that tries every order of a single-key history. */
 final class BruteForce {
   private BruteForce() {}
 

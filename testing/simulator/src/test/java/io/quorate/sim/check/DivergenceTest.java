@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which differences between replicas the runtime detects, whatever the protocol. */
 final class DivergenceTest {
-  private static final int COMMANDS = 600; // each in an entry of its own, so two digests are due
+  private static final int COMMANDS = 600; // one log entry each, enough for two digest checks
 
-  /** Where the state of a machine is visible. */
+  /** The output through which a state machine exposes its state. */
   private enum Shows {
     RESULTS,
     DIGEST,
     NOTHING
   }
 
-  /** Counts; one copy counts one command twice. */
+  /** A counter that can be configured to count one command twice, so that it diverges. */
   private static final class Count implements StateMachine {
     private final long countTwice;
     private final Shows shows;
@@ -91,7 +91,7 @@ final class DivergenceTest {
     StateMachine of(NodeId node);
   }
 
-  /** Runs the commands; returns the world as they left it. */
+  /** Runs the commands and returns the finished simulation. */
   private static World run(Machines machines) {
     World world = new World(1, 20_000_000, new TraceLog(false));
     SimCluster cluster =

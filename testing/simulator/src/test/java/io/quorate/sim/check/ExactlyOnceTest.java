@@ -51,12 +51,12 @@ final class ExactlyOnceTest {
   @Test
   void aRefusedCommandWithEffectIsFound() {
     var refused = List.of(new Effect(0, 4), new Effect(1, 5));
-    assertViolated(ExactlyOnce.check(history(), refused), "surely refused");
+    assertViolated(ExactlyOnce.check(history(), refused), "reported as not applied");
   }
 
   @Test
   void anotherIndexThanToldIsFound() {
-    assertViolated(ExactlyOnce.check(history(), List.of(new Effect(0, 7))), "told index 4");
+    assertViolated(ExactlyOnce.check(history(), List.of(new Effect(0, 7))), "returned index 4");
   }
 
   @Test
@@ -69,7 +69,8 @@ final class ExactlyOnceTest {
   void lostWritesAreFound() {
     assertThat(NoLostWrites.check(history(), id -> id == 0).passed()).isTrue();
     assertThat(NoLostWrites.check(history(), id -> true).passed()).isTrue();
-    assertViolated(NoLostWrites.check(history(), id -> id != 0), "1 of 1 are");
+    assertViolated(
+        NoLostWrites.check(history(), id -> id != 0), "1 of 1 acknowledged writes are missing");
   }
 
   private static void assertViolated(Verdict verdict, String text) {

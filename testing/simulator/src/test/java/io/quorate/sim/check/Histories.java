@@ -7,53 +7,53 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes down a history, one event after the other; a microsecond passes between two events. */
+/** Builds a history for tests. Consecutive events are one microsecond apart. */
 final class Histories {
   private final History history = new History();
   private final Map<Integer, Integer> running = new HashMap<>();
   private long nowNanos;
 
-  /** Client calls. */
+  /** Records the invocation of an operation. */
   Histories call(int client, String function, String key, String... arguments) {
     running.put(client, history.call(client, Call.of(function, key, arguments), tick()));
     return this;
   }
 
-  /** Client reads with a consistency. */
+  /** Records the invocation of a read at the given consistency level. */
   Histories read(int client, ReadConsistency consistency, String key) {
     running.put(client, history.call(client, Call.of("get", key), consistency, tick()));
     return this;
   }
 
-  /** Client's call is answered. */
+  /** Completes the client's pending operation successfully. */
   Histories ok(int client, @Nullable String value) {
     return ok(client, value, 0);
   }
 
-  /** Client's call is answered, with an index. */
+  /** Completes the client's pending operation successfully at the given log index. */
   Histories ok(int client, @Nullable String value, long index) {
     history.ok(operation(client), value, index, tick());
     return this;
   }
 
-  /** Client's call surely had no effect. */
+  /** Marks the client's pending operation as failed and not applied. */
   Histories fail(int client) {
     history.fail(operation(client), "refused", tick());
     return this;
   }
 
-  /** Nobody knows what became of the client's call. */
+  /** Marks the outcome of the client's pending operation as indeterminate. */
   Histories info(int client) {
     history.info(operation(client), "timed out", tick());
     return this;
   }
 
-  /** Call and answer with nothing in between. */
+  /** Records an invocation that is immediately followed by its response. */
   Histories did(int client, String function, String key, @Nullable String value, String... args) {
     return call(client, function, key, args).ok(client, value);
   }
 
-  /** Time passes. */
+  /** Advances the clock. */
   Histories pass(long nanos) {
     nowNanos += nanos;
     return this;
@@ -66,7 +66,7 @@ final class Histories {
   private int operation(int client) {
     Integer id = running.remove(client);
     if (id == null) {
-      throw new IllegalStateException("client " + client + " has nothing running");
+      throw new IllegalStateException("client " + client + " has no pending operation");
     }
     return id;
   }

@@ -99,7 +99,8 @@ final class HistoryTest {
   @Test
   void anOperationEndsOnce() {
     History history = sample();
-    assertThatThrownBy(() -> history.info(1, "again", 80)).hasMessageContaining("ended already");
+    assertThatThrownBy(() -> history.info(1, "again", 80))
+        .hasMessageContaining("has already completed");
   }
 
   @Test

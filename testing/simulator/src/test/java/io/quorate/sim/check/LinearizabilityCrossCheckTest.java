@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The search against the definition, on thousands of small histories of every model. */
+/** Compares the checker with a brute-force search on thousands of small random histories. */
 final class LinearizabilityCrossCheckTest {
   private static final int HISTORIES = 1500;
   private static final int OPERATIONS_MAX = 8;

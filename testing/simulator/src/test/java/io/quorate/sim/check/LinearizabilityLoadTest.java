@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Histories as large as real runs make them; the assertion is that an answer is found at all. */
+/** Verifies that the checker reaches a verdict on histories of realistic size. */
 final class LinearizabilityLoadTest {
 
   @Test
@@ -63,7 +63,7 @@ final class LinearizabilityLoadTest {
     assertThat(verdict.text()).contains("never written");
   }
 
-  /** Appends that nobody has seen yet may stand in any order: what one read says is not enough. */
+  /** Appends that no read has observed can be in any order, so one read does not fix the order. */
   @Test
   void aWrongReadAmongFiftyClientsThatAppendIsFound() {
     for (long seed = 1; seed <= 3; seed++) {
@@ -92,17 +92,17 @@ final class LinearizabilityLoadTest {
         Linearizability.check(
             history, Models.listAppend(), new Linearizability.Limits(100_000, Duration.ZERO));
 
-    assertThat(inTime.text()).contains("wrong once #");
+    assertThat(inTime.text()).contains("first violation when #");
     assertThat(late).isInstanceOf(Verdict.Violated.class);
     assertThat(wrongOnce(late)).isGreaterThan(wrongOnce(inTime));
   }
 
   private static int wrongOnce(Verdict verdict) {
-    String rest = verdict.text().replaceAll("(?s).*?wrong once #", "");
+    String rest = verdict.text().replaceAll("(?s).*?first violation when #", "");
     return Integer.parseInt(rest.substring(0, rest.indexOf(' ')));
   }
 
-  /** Lists that clients append to and read; in the middle one read has two elements swapped. */
+  /** Generates a history of list appends and reads, in which one read has two elements swapped. */
   private static History appends(long seed, int operations, int keys, int clients) {
     Random random = new Random(seed);
     History history = new History();
@@ -124,7 +124,7 @@ final class LinearizabilityLoadTest {
         open[client] = history.call(client, call, now);
         done[client] = false;
       }
-      if (!done[client] && (ends || random.nextBoolean())) { // it takes effect early or late
+      if (!done[client] && (ends || random.nextBoolean())) { // apply before or at completion
         Call call = history.operation(open[client]).call();
         List<String> list = lists.computeIfAbsent(call.key(), key -> new ArrayList<>());
         done[client] = true;
@@ -148,7 +148,7 @@ final class LinearizabilityLoadTest {
     return history;
   }
 
-  /** Clients in closed loops against one copy that answers in the order in which it applies. */
+  /** Generates a history of closed-loop clients against a single in-memory store. */
   static History run(
       long seed, int operations, int keys, int clients, double infoShare, boolean indexed) {
     Random random = new Random(seed);

@@ -268,14 +268,14 @@ final class LinearizabilityTest {
     for (int client = 0; client < 24; client++) {
       h.ok(client, null);
     }
-    h.did(1, "read", "x", "nothing that can be");
+    h.did(1, "read", "x", "impossible value");
     var limits = new Linearizability.Limits(2000, Duration.ofMinutes(1));
 
     Verdict verdict = Linearizability.check(h.done(), Models.listAppend(), limits);
 
     assertThat(verdict).isInstanceOf(Verdict.Undecided.class);
     assertThat(verdict.passed()).isFalse();
-    assertThat(verdict.text()).contains("no answer");
+    assertThat(verdict.text()).contains("no verdict");
   }
 
   @Test
@@ -315,7 +315,7 @@ final class LinearizabilityTest {
 
     assertThat(verdict.text())
         .contains("value old199 must come before new")
-        .contains("and after it, because #200 client 1: put x new = - had ended before #202")
+        .contains("and after it, because #200 client 1: put x new = - completed before #202")
         .contains("` old199");
     assertThat(((Verdict.Violated) verdict).window()).hasSizeLessThan(6);
   }

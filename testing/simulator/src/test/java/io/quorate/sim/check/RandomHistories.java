@@ -9,9 +9,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes histories by running clients against one copy: each operation takes effect at a random
- * instant between its call and its end, so the history is linearizable, unless answers are
- * falsified afterwards.
+ * Generates random histories by running clients against a model. Each operation takes effect
+ * between its invocation and its completion, so the history is linearizable unless responses are
+ * deliberately corrupted.
  */
 final class RandomHistories {
   private final Random random;
@@ -20,7 +20,7 @@ final class RandomHistories {
     random = new Random(seed);
   }
 
-  /** What a client may do in a history. */
+  /** Generates a client's next operation. */
   interface Calls {
     Call next(Random random, int client);
   }
@@ -38,10 +38,10 @@ final class RandomHistories {
   }
 
   /**
-   * Runs clients.
+   * Generates a history.
    *
-   * @param infoShare share of operations whose clients give up
-   * @param lieShare share of answers that are replaced by another one seen before
+   * @param infoShare the fraction of operations with an indeterminate outcome
+   * @param lieShare the fraction of responses that are replaced by an earlier response
    */
   <S> History run(
       Model<S> model, Calls calls, int clients, int operations, double infoShare, double lieShare) {
@@ -94,7 +94,7 @@ final class RandomHistories {
     return from.get(random.nextInt(from.size()));
   }
 
-  /** Asks the model by trying the answers that could be. */
+  /** Finds a response that the model accepts by trying all candidates. */
   private static <S> @Nullable String answer(Model<S> model, S state, Call call) {
     for (String value : new String[] {"true", "false", "held", "error"}) {
       if (tells(call, value) && model.step(state, call, Answer.of(value)) != null) {

@@ -53,7 +53,7 @@ final class SessionMonotonicTest {
             .ok(1, null, 4)
             .read(1, ReadConsistency.local(0), "x")
             .ok(1, null, 3);
-    assertViolated(h, "told index 3");
+    assertViolated(h, "returned index 3");
   }
 
   @Test
@@ -79,7 +79,7 @@ final class SessionMonotonicTest {
             .ok(1, null, 8);
     assertThat(SessionMonotonic.check(h.done(), Tokens.UNBINDING).passed()).isTrue();
     Verdict verdict = SessionMonotonic.check(h.done(), Tokens.AS_PASSED);
-    assertThat(verdict.text()).contains("told index 8");
+    assertThat(verdict.text()).contains("returned index 8");
   }
 
   @Test
@@ -90,7 +90,7 @@ final class SessionMonotonicTest {
             .ok(1, null, 4)
             .call(1, "put", "x", "1")
             .ok(1, null, 4);
-    assertViolated(h, "told index 4");
+    assertViolated(h, "returned index 4");
   }
 
   @Test

@@ -13,7 +13,7 @@ final class StaleReadsTest {
   private static final ReadConsistency BOUNDED = ReadConsistency.bounded(Duration.ofNanos(10_000));
   private static final List<Effect> EFFECTS = List.of(new Effect(0, 3), new Effect(1, 7));
 
-  /** Two puts of 1 and 2, at indexes 3 and 7, the second acknowledged after 4 microseconds. */
+  /** Returns a history that writes 1 at index 3 and 2 at index 7, and ends after 4 microseconds. */
   private static Histories begin() {
     return new Histories()
         .call(1, "put", "x", "1")
@@ -33,7 +33,8 @@ final class StaleReadsTest {
   @Test
   void aReadThatIsNoPrefixIsFound() {
     assertViolated(
-        begin().read(2, ReadConsistency.local(0), "x").ok(2, "2", 6), "does not give at index 6");
+        begin().read(2, ReadConsistency.local(0), "x").ok(2, "2", 6),
+        "does not match the log at index 6");
     assertViolated(begin().read(2, ReadConsistency.local(0), "x").ok(2, "1", 7), "at index 7");
     assertViolated(begin().read(2, ReadConsistency.local(0), "x").ok(2, "1", 2), "at index 2");
   }
@@ -88,7 +89,7 @@ final class StaleReadsTest {
   void aWrongAnswerOfACommandIsFound() {
     var h = new Histories().call(1, "put", "x", "1").ok(1, null, 3);
     h.call(1, "cas", "x", "5", "6").ok(1, "true", 7);
-    assertViolated(h, "another answer");
+    assertViolated(h, "a result that does not match the log");
   }
 
   @Test
@@ -106,7 +107,7 @@ final class StaleReadsTest {
     assertPassed(h);
   }
 
-  @Test // object stores without a barrier: followers may know more than their leader does
+  @Test // on an object store without a read barrier, followers can be ahead of the leader
   void whatOnlyLocalReadsHaveShownNeedNotBeKnownEverywhere() {
     History history =
         new Histories()

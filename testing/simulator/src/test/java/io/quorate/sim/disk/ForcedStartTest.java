@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A forced recovery on a disk in states that random histories rarely reach. */
+/** Tests forced recovery from disk states that random simulations rarely reach. */
 class ForcedStartTest {
   private static final NodeId SELF = NodeId.of("n1");
   private static final List<NodeId> THREE = List.of(SELF, NodeId.of("n2"), NodeId.of("n3"));
@@ -56,12 +56,12 @@ class ForcedStartTest {
 
         @Override
         public ReplicaCore core(Seat seat) {
-          throw new AssertionError("no replica runs");
+          throw new AssertionError("this test must not start a replica");
         }
 
         @Override
         public MessageCodec codec() {
-          throw new AssertionError("no replica runs");
+          throw new AssertionError("this test must not start a replica");
         }
       };
 

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Damage that others can mend is for protocols that mend it. */
+/** Tests that repairable corruption is injected only into protocols that support log repair. */
 final class RepairFamiliesTest {
   private static final SimBackend PLAIN =
       SimBackend.of("toy", random -> new FixedLeader(Flaw.NONE));

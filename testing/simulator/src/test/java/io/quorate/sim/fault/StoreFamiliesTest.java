@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Faults of the object store are for those who have one, and are data like all others. */
+/** Tests that object store faults can be scripted, and apply only to backends that use a store. */
 final class StoreFamiliesTest {
   private static final SimBackend DISKS =
       SimBackend.of("toy", random -> new FixedLeader(Flaw.NONE));
@@ -30,7 +30,7 @@ final class StoreFamiliesTest {
   void everyFaultOfAStoreIsReadBackFromItsLine() {
     for (String family : FaultFamilies.STORE) {
       List<Fault> drawn = new ArrayList<>();
-      for (long seed = 1; seed <= 30; seed++) { // some strike once a world
+      for (long seed = 1; seed <= 30; seed++) { // some families inject only one fault per run
         drawn.addAll(
             FaultFamilies.draw(family, new SimRandom(seed), 3, 2, 200_000_000, 20_000_000_000L));
       }
@@ -49,7 +49,7 @@ final class StoreFamiliesTest {
       List<Fault> disks = Simulation.of(DISKS).seed(seed).plan().faults();
       SimPlan store = Simulation.of(STORE).seed(seed).plan();
       assertThat(disks).noneMatch(fault -> FaultFamilies.STORE.contains(fault.kind().family()));
-      // What strikes both is the same for both.
+      // The fault families that both backends support have identical schedules.
       assertThat(
               store.faults().stream()
                   .filter(fault -> !FaultFamilies.STORE.contains(fault.kind().family()))
@@ -67,6 +67,6 @@ final class StoreFamiliesTest {
         .hasMessageContaining("\"store-late\" is unknown");
     List<Fault> wipe = List.of(Fault.parse("at 1s wipe n2 for 1s"));
     assertThat(Simulation.of(DISKS).time(Duration.ofSeconds(2)).faults("none").run(wipe).failure())
-        .contains("needs a backend whose log is in an object store");
+        .contains("requires a backend that uses an object store");
   }
 }

@@ -22,12 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cause that is named does not depend on where the clock moves or the thread is held up. */
+/**
+ * Tests that the diagnosed cause of nondeterminism is unaffected by clock ticks and thread pauses.
+ */
 final class ExaminationTest {
-  /** More readings of the clock than an examination of one command makes. */
+  /** An upper bound on the clock reads needed to analyze one command. */
   private static final int READINGS = 200;
 
-  /** Moves on once in {@link #READINGS} readings, and jumps at one of them, as after a pause. */
+  /** A clock that ticks every {@link #READINGS} reads, and jumps once to simulate a pause. */
   private static final class Clock implements LongSupplier {
     private final int jumpAt;
     private final long jump;
@@ -45,7 +47,7 @@ final class ExaminationTest {
     }
   }
 
-  /** Keeps the number that it was last given from outside. */
+  /** A state machine that stores the latest value from an external source. */
   private static final class Keeps implements StateMachine {
     private final LongSupplier outside;
     private byte[] kept = {};
@@ -77,7 +79,7 @@ final class ExaminationTest {
     }
   }
 
-  /** From 12 a jump of 9 leads to the same digits in another order. */
+  /** A jump of 9 turns 12 into 21, which must not be mistaken for a change in iteration order. */
   @ParameterizedTest
   @ValueSource(longs = {1, 9, 5_000})
   void aClockIsNamedWhereverItJumps(long jump) {
@@ -94,7 +96,7 @@ final class ExaminationTest {
           LongStream.concat(LongStream.generate(() -> 7).limit(at), LongStream.generate(() -> 8))
               .iterator();
       assertThat(cause(() -> new Keeps(seconds::nextLong), new Clock(0, 0)))
-          .as("the next second after %d commands", at)
+          .as("clock ticks after %d commands", at)
           .isEqualTo(Cause.CLOCK);
     }
   }

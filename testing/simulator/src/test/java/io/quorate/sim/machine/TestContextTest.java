@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 
 final class TestContextTest {
 
-  /** "remind TEXT" has TEXT applied twice, a minute apart; all else is noted, mailed and told. */
+  /**
+   * Schedules TEXT twice, a minute apart, for the command "remind TEXT". Any other command is
+   * recorded, emitted as an effect and published as an event.
+   */
   private static final class Reminders implements StateMachine {
     private final List<String> notes = new ArrayList<>();
 

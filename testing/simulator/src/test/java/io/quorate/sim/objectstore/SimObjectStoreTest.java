@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What goes wrong on the way to a store, one thing at a time; all else is in the contract. */
+/** Tests each fault of the simulated object store. The contract tests cover normal operation. */
 final class SimObjectStoreTest {
   private static final long SECOND = 1_000_000_000;
   private static final long TIMEOUT = SECOND;
@@ -75,7 +75,7 @@ final class SimObjectStoreTest {
     Stored second = (Stored) ask(new Put("root", bytes("b")));
     Stored third = (Stored) ask(new Put("root", bytes("a")));
     assertThat(third.etag()).isEqualTo(first.etag()).isNotEqualTo(second.etag());
-    // A compare-and-set of someone who read the first one does not notice the two others.
+    // ABA problem: a compare-and-set with the first ETag misses the two writes in between.
     assertThat(ask(new Replace("root", bytes("c"), first.etag()))).isInstanceOf(Stored.class);
   }
 

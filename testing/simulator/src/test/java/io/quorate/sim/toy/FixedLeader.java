@@ -31,12 +31,12 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The simplest protocol that replicates at all: n1 leads for ever, nobody may crash. Exists to be
- * broken on purpose, so that the simulator can show that it notices.
+ * A minimal replication protocol in which n1 is always the leader and crashes are not supported.
+ * Tests inject bugs into it to verify that the simulator detects them.
  */
 public final class FixedLeader implements Backend {
 
-  /** What is wrong with it. */
+  /** The bug to inject. */
   public enum Flaw {
     NONE,
     COMMITS_ALONE,
@@ -159,7 +159,7 @@ public final class FixedLeader implements Backend {
       durable = log.lastSlot();
       deadline = now.monotonicNanos() + TICK_NANOS;
       NodeId leader = leads() ? seat.self() : seat.members().getFirst();
-      out.role(new RoleChange(leads() ? Role.LEADER : Role.FOLLOWER, 1, leader, "it is fixed"));
+      out.role(new RoleChange(leads() ? Role.LEADER : Role.FOLLOWER, 1, leader, "fixed leader"));
       if (leads() && log.lastSlot() == 0) {
         append(
             Entry.control(
@@ -192,7 +192,7 @@ public final class FixedLeader implements Backend {
         }
         case Event.Admin admin ->
             out.adminDone(
-                admin.requestId(), Refusal.of(RefusalCode.UNSUPPORTED, "it leads for ever"));
+                admin.requestId(), Refusal.of(RefusalCode.UNSUPPORTED, "the leader is fixed"));
         default -> {}
       }
       flush(out);
@@ -285,7 +285,7 @@ public final class FixedLeader implements Backend {
       }
       if (slot > commit) {
         if (flaw == Flaw.DENIES_WHAT_IT_COMMITS && leads() && slot > 30) {
-          out.notCommitted(slot, Refusal.of(RefusalCode.NOT_COMMITTED, "it was a bad day"));
+          out.notCommitted(slot, Refusal.of(RefusalCode.NOT_COMMITTED, "injected bug"));
         }
         commit = slot;
         out.commit(slot);
@@ -337,7 +337,7 @@ public final class FixedLeader implements Backend {
           "fixed",
           1,
           leads() ? seat.self() : seat.members().getFirst(),
-          "it is fixed",
+          "fixed leader",
           log.firstSlot(),
           log.lastSlot(),
           durable,

@@ -20,7 +20,7 @@ final class SideBySideTest {
     together.add(
         "one",
         List.of(
-            line(SECOND, TraceKind.SEND, "n1", "not told"),
+            line(SECOND, TraceKind.SEND, "n1", "hidden message"),
             line(SECOND, TraceKind.COMMIT, "n1", "1"),
             line(2 * SECOND, TraceKind.FAULT, "world", "crash n1"),
             line(4 * SECOND, TraceKind.COMMIT, "n2", "2"),
@@ -36,6 +36,6 @@ final class SideBySideTest {
         .anyMatch(text -> text.matches("longest time without a commit +3000 ms +0 ms"));
     assertThat(lines.get(lines.size() - 3)).isEqualTo("    2.000000  FAULT crash n1");
     assertThat(lines.get(lines.size() - 2)).matches(" {4}3.000000 {40,}n3 leader of epoch 2");
-    assertThat(together.draw()).doesNotContain("not told");
+    assertThat(together.draw()).doesNotContain("hidden message");
   }
 }

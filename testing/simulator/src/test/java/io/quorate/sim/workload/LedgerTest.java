@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The checks at the end are made: violations planted in the history alone, which no check on the
- * spot can see, fail the run.
+ * Verifies that the end-of-run checks are executed. The tests add violations directly to the
+ * history, where the per-operation checks cannot see them.
  */
 final class LedgerTest {
   private final World world = new World(1, 1_000, new TraceLog(false));
@@ -70,11 +70,11 @@ final class LedgerTest {
   @Test
   void aClientThatIsToldAnEarlierIndexFailsTheRun() {
     put(1, "k1", "5", 4, 10);
-    put(1, "k2", "6", 3, 20); // linearizable, being on another key, but behind its first command
+    put(1, "k2", "6", 3, 20); // linearizable (different key), but violates session order
 
     ledger.checkAll();
 
-    assertThat(world.failure()).contains("session order").contains("was told index 3");
+    assertThat(world.failure()).contains("session order").contains("returned index 3");
     assertThat(ledger.undecided()).isFalse();
   }
 
@@ -92,7 +92,7 @@ final class LedgerTest {
     ledger.conclude(verdict);
 
     assertThat(verdict).isInstanceOf(Verdict.Undecided.class);
-    assertThat(world.failure()).contains("linearizability: no answer within");
+    assertThat(world.failure()).contains("linearizability: no verdict within");
     assertThat(ledger.undecided()).isTrue();
     assertThat(world.coverage().count("search.undecided")).isOne();
   }

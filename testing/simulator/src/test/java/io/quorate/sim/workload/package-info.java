@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** What the ledger finds at the end of a run. */
+/** Tests of the workload's consistency checks. */
 @NullMarked
 package io.quorate.sim.workload;
 

@@ -37,7 +37,7 @@ final class WorldTest {
   void aRunWithoutEndFails() {
     endless();
     world.runUntil(Long.MAX_VALUE);
-    assertThat(world.failure()).contains("no end after 1000 events");
+    assertThat(world.failure()).contains("did not finish within 1000 events");
   }
 
   private void endless() {
