@@ -13,19 +13,19 @@
 
   <artifactId>quorate-browser-parts</artifactId>
   <name>quorate-browser-parts</name>
-  <description>What stands in for other classes on the page of the lab.</description>
+  <description>Replacements for JDK and library classes in the browser build of the lab.</description>
 
   <properties>
     <!-- Build steps of this module need the toolchain early, so it does not use the compile server. -->
     <javac.executable/>
     <toolchain.phase>validate</toolchain.phase>
     <module.name>io.quorate.browser.parts</module.name>
-    <!-- Two of the classes run in the compiler to WebAssembly, which runs in Maven's own JVM. -->
+    <!-- Two of these classes are TeaVM plugins, which run in Maven's own JVM. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Stand-ins compare by identity where the originals do, and have the old names to stand for. -->
+    <!-- The shims keep the class names and identity comparisons of the classes they replace. -->
     <errorprone.off.module>-Xep:ReferenceEquality:OFF -Xep:JdkObsolete:OFF -Xep:JavaDurationGetSecondsToToSeconds:OFF</errorprone.off.module>
     <heads>${project.build.directory}/generated-sources/heads</heads>
-    <!-- Part of the build of the page only: nothing to install or deploy. -->
+    <!-- This module is only used to build the page, so it is not installed or deployed. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -45,7 +45,7 @@
       <version>${teavm.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- What the copies below are made with and of. -->
+    <!-- Inputs and tools for generating the instrumented protocol classes below. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-sim</artifactId>
@@ -89,7 +89,7 @@
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${project.basedir}/src/build/Heads.java</argument>
+                <argument>${project.basedir}/src/build/ProtoGenerator.java</argument>
                 <argument>${heads}</argument>
                 <argument>raft</argument>
                 <argument>${root.dir}/backend-raft/src/main/protobuf/quorate/raft/v1/raft.proto</argument>
@@ -102,8 +102,8 @@
               </arguments>
             </configuration>
           </execution>
-          <!-- Copies of the protocols whose rules can be left out, where the compiler of the page finds
-               them before the originals. -->
+          <!-- Generates protocol classes whose rules can be disabled. They precede the originals on
+               TeaVM's class path. -->
           <execution>
             <id>rules-left-out</id>
             <phase>process-classes</phase>

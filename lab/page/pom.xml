@@ -13,7 +13,7 @@
 
   <artifactId>quorate-browser</artifactId>
   <name>quorate-browser</name>
-  <description>The lab: simulator and protocols on a page, as WebAssembly.</description>
+  <description>The browser lab: the simulator and the protocols, compiled to WebAssembly.</description>
 
   <properties>
     <!-- Build steps of this module need the toolchain early, so it does not use the compile server. -->
@@ -27,7 +27,7 @@
   </properties>
 
   <dependencies>
-    <!-- First: its stand-ins must be found before the library of the compiler. -->
+    <!-- Listed first, so that the shims take precedence over TeaVM's class library. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-browser-parts</artifactId>
@@ -79,7 +79,7 @@
 
   <build>
     <plugins>
-      <!-- Tests run the protocols as they ship, and not the copies of the page. -->
+      <!-- Tests use the production protocol classes, not the instrumented copies. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -109,7 +109,7 @@
                 <resource>
                   <directory>src/main/web</directory>
                 </resource>
-                <!-- The chooser counts with the prices of the comparison. -->
+                <!-- The backend chooser uses the same price list as the benchmarks. -->
                 <resource>
                   <directory>${root.dir}/bench/src/main/resources/io/quorate/bench/compare</directory>
                   <includes>
@@ -139,12 +139,12 @@
               <targetDirectory>${web}</targetDirectory>
               <targetFileName>lab.wasm</targetFileName>
               <runtimeFileName>lab-runtime.js</runtimeFileName>
-              <!-- Higher levels make it three times as large and half as fast. -->
+              <!-- Higher optimization levels triple the output size and halve its speed. -->
               <optimizationLevel>SIMPLE</optimizationLevel>
               <minifying>true</minifying>
             </configuration>
           </execution>
-          <!-- The same for browsers without WebAssembly GC; the worker chooses. -->
+          <!-- A JavaScript fallback for browsers without WebAssembly GC, selected by worker.js. -->
           <execution>
             <id>fallback</id>
             <phase>process-classes</phase>
@@ -177,7 +177,7 @@
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${project.basedir}/src/build/Pack.java</argument>
+                <argument>${project.basedir}/src/build/GzipFile.java</argument>
                 <argument>${web}/lab-plain.js</argument>
                 <argument>${web}/lab-plain.pack</argument>
               </arguments>

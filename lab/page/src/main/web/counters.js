@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// What a group has cost up to an instant, and what came of it.
+// Shows a group's cumulative responses, messages, syncs, downtime and cost.
 import {element, write} from './dom.js';
-import {place} from './run.js';
+import {floorIndex} from './run.js';
 
-/** Each change between having a leader and having none, with the time without one before it. */
+/** Returns a function that computes the total time without a leader up to a given time. */
 function leaderless(run) {
   const spans = [{ms: 0, before: 0, none: true}];
   for (const ms of run.changes) {
@@ -11,7 +11,7 @@ function leaderless(run) {
     if (last.none !== !run.leader(ms)) spans.push({ms, before: last.before + (last.none ? ms - last.ms : 0), none: !last.none});
   }
   return ms => {
-    const span = spans[place(spans, ms)];
+    const span = spans[floorIndex(spans, ms)];
     return span.before + (span.none ? ms - span.ms : 0);
   };
 }
@@ -20,7 +20,7 @@ export class Counters {
   constructor(run, prices) {
     const count = test => {
       const events = run.events.filter(test);
-      return ms => place(events, ms) + 1;
+      return ms => floorIndex(events, ms) + 1;
     };
     const requests = verbs => count(event => event.kind === 'store' && !event.peer && verbs.test(event.what));
     const writes = requests(/^#\d+ (create|replace|put|list) /); // a list is billed as a write
@@ -28,12 +28,12 @@ export class Counters {
     const without = leaderless(run);
     this.box = element('dl', '', 'counters');
     this.counters = Object.entries({
-      answers: count(event => event.kind === 'reply'),
+      responses: count(event => event.kind === 'reply'),
       messages: count(event => event.kind === 'send'),
-      'disk syncs': count(event => event.kind === 'disk' && !event.what.startsWith('notes')),
+      'disk syncs': count(event => event.kind === 'disk' && !event.what.startsWith('commit marker')),
       'no leader for': ms => `${Math.round(without(ms))} ms`,
       requests: requests(/^#/),
-      'they cost': ms => {
+      'request cost': ms => {
         const dollars = (writes(ms) * prices.perMillionWrites + reads(ms) * prices.perMillionReads) / 1e6;
         return dollars ? `$${dollars.toFixed(6)}` : '$0';
       },

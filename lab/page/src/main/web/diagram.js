@@ -1,42 +1,42 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Replicas as lines, time running down, messages between them.
-import {canChange} from './hand.js';
-import {place} from './run.js';
+// Draws a space-time diagram: one line per replica, with time running down.
+import {canChange} from './message-faults.js';
+import {floorIndex} from './run.js';
 
 const EPOCHS = ['#ffc4c0', '#a9d5ff', '#ffd3a1', '#b4ecbf', '#ecc3f7', '#ffeb94'];
 const TOP = 22;
 
 export class Diagram {
-  constructor(canvas, run, tip, hand) {
+  constructor(canvas, run, tip, onMessageEdit) {
     this.canvas = canvas;
     this.run = run;
     this.names = ['clients', ...run.replicas, ...(run.protocol === 's3' ? ['store'] : [])];
-    this.hot = [];
-    this.held = null; // a message that is pulled down, to arrive later
+    this.hitAreas = [];
+    this.dragged = null; // the message being dragged down to delay its delivery
     canvas.addEventListener('pointermove', event => {
-      if (this.held) this.pull(event, tip); else this.explain(event, tip);
+      if (this.dragged) this.drag(event, tip); else this.explain(event, tip);
     });
     canvas.addEventListener('pointerleave', () => { tip.hidden = true; });
     canvas.addEventListener('pointerdown', event => {
       const message = this.nearest(event);
       if (!message || !canChange(run, message)) return;
-      this.held = {message, y: event.clientY, lateMs: 0};
+      this.dragged = {message, y: event.clientY, lateMs: 0};
       canvas.setPointerCapture(event.pointerId);
     });
     canvas.addEventListener('pointerup', () => {
-      const {held} = this;
-      this.held = null;
+      const {dragged} = this;
+      this.dragged = null;
       tip.hidden = true;
-      if (held) hand(run, held.message, held.lateMs);
+      if (dragged) onMessageEdit(run, dragged.message, dragged.lateMs);
     });
-    canvas.addEventListener('pointercancel', () => { this.held = null; });
+    canvas.addEventListener('pointercancel', () => { this.dragged = null; });
   }
 
-  pull(event, tip) {
-    const down = event.clientY - this.held.y;
-    this.held.lateMs = down > 8 ? Math.max(1, Math.round(down * this.msPerPixel)) : 0;
-    tip.hidden = !this.held.lateMs;
-    tip.textContent = `arrives ${this.held.lateMs} ms later`;
+  drag(event, tip) {
+    const down = event.clientY - this.dragged.y;
+    this.dragged.lateMs = down > 8 ? Math.max(1, Math.round(down * this.msPerPixel)) : 0;
+    tip.hidden = !this.dragged.lateMs;
+    tip.textContent = `arrives ${this.dragged.lateMs} ms later`;
     tip.style.left = `${event.clientX + 14}px`;
     tip.style.top = `${event.clientY + 16}px`;
   }
@@ -47,13 +47,13 @@ export class Diagram {
     const y = event.clientY - box.top;
     let best = null;
     let nearest = 12;
-    for (const spot of this.hot) {
+    for (const spot of this.hitAreas) {
       const dx = spot.x2 - spot.x1;
       const dy = spot.y2 - spot.y1;
       const along = Math.max(0, Math.min(1, ((x - spot.x1) * dx + (y - spot.y1) * dy) / (dx * dx + dy * dy || 1)));
-      const far = Math.hypot(x - spot.x1 - along * dx, y - spot.y1 - along * dy);
-      if (far < nearest) {
-        nearest = far;
+      const distance = Math.hypot(x - spot.x1 - along * dx, y - spot.y1 - along * dy);
+      if (distance < nearest) {
+        nearest = distance;
         best = spot.event;
       }
     }
@@ -65,13 +65,13 @@ export class Diagram {
     this.canvas.style.cursor = best && canChange(this.run, best) ? 'pointer' : '';
     tip.hidden = !best;
     if (best) {
-      tip.textContent = `${this.run.explained(best)} (${best.what})`;
+      tip.textContent = `${this.run.explain(best)} (${best.what})`;
       tip.style.left = `${Math.min(event.clientX + 14, innerWidth - tip.offsetWidth - 8)}px`;
       tip.style.top = `${event.clientY + 16}px`;
     }
   }
 
-  /** Not in each frame: whoever asks for a size makes the browser lay out the page. */
+  /** Measures the canvas. Do not call this per frame, because reading a size forces a layout. */
   measure() {
     this.scale = devicePixelRatio || 1;
     this.width = this.canvas.clientWidth;
@@ -93,7 +93,7 @@ export class Diagram {
     const bottom = height - 16;
     const y = ms => TOP + (ms - from) / spanMs * (bottom - TOP);
     const x = name => (this.names.indexOf(name[0] === 'c' ? 'clients' : name) + .5) * width / this.names.length;
-    this.hot = [];
+    this.hitAreas = [];
     this.colours = colours;
     for (const name of this.names) {
       g.fillStyle = colours.text;
@@ -103,11 +103,11 @@ export class Diagram {
     }
     const busy = spanMs > 250;
     const messages = this.run.messages;
-    for (let i = place(messages, nowMs); i >= 0 && messages[i].ms > from - this.run.longestMs - spanMs / 25; i--) {
-      if (!(busy && messages[i].look === 'sign')) this.message(g, messages[i], nowMs, x, y, spanMs);
+    for (let i = floorIndex(messages, nowMs); i >= 0 && messages[i].ms > from - this.run.longestMs - spanMs / 25; i--) {
+      if (!(busy && messages[i].category === 'heartbeat')) this.message(g, messages[i], nowMs, x, y, spanMs);
     }
     const events = this.run.events;
-    for (let i = place(events, nowMs); i >= 0 && events[i].ms > from; i--) this.mark(g, events[i], x, y, spanMs);
+    for (let i = floorIndex(events, nowMs); i >= 0 && events[i].ms > from; i--) this.mark(g, events[i], x, y, spanMs);
     g.fillStyle = colours.soft;
     g.textAlign = 'left';
     g.fillText(`the last ${spanMs < 10 ? spanMs.toFixed(1) : spanMs.toFixed(0)} ms`, 2, height - 3);
@@ -125,9 +125,9 @@ export class Diagram {
   }
 
   life(g, name, x, from, nowMs, y) {
-    const states = this.run.parts[name];
+    const states = this.run.roleChanges[name];
     let end = nowMs;
-    for (let i = place(states, nowMs); i >= 0 && end > from; i--) {
+    for (let i = floorIndex(states, nowMs); i >= 0 && end > from; i--) {
       const state = states[i];
       const begin = Math.max(from, state.ms);
       const leads = state.role === 'leader';
@@ -150,13 +150,13 @@ export class Diagram {
     const x2 = x1 + (x(message.to) - x1) * reach;
     const y2 = y1 + (y(end) - y1) * done;
     if (y2 < TOP) return;
-    if (y1 < TOP) { // it left before what is shown
+    if (y1 < TOP) { // clip a message that was sent before the visible range
       x1 += (x2 - x1) * (TOP - y1) / (y2 - y1);
       y1 = TOP;
     }
-    const colour = message.look === 'sign' ? this.colours.soft : message.look === 'vote' ? this.colours.bad : this.colours.main;
-    g.globalAlpha = message.look === 'sign' ? .55 : 1;
-    this.line(g, x1, y1, x2, y2, colour, message.look === 'sign' ? 1 : 2, message.look === 'vote' ? [6, 3] : []);
+    const colour = message.category === 'heartbeat' ? this.colours.soft : message.category === 'vote' ? this.colours.bad : this.colours.main;
+    g.globalAlpha = message.category === 'heartbeat' ? .55 : 1;
+    this.line(g, x1, y1, x2, y2, colour, message.category === 'heartbeat' ? 1 : 2, message.category === 'vote' ? [6, 3] : []);
     g.fillStyle = colour;
     if (missing && done === 1) {
       g.fillText('✕', x2, y2 + 4);
@@ -173,7 +173,7 @@ export class Diagram {
       g.fill();
     }
     g.globalAlpha = 1;
-    this.hot.push({x1, y1, x2, y2, event: message});
+    this.hitAreas.push({x1, y1, x2, y2, event: message});
   }
 
   mark(g, event, x, y, spanMs) {
@@ -192,7 +192,7 @@ export class Diagram {
       return;
     }
     if (at === null || spanMs > 1200) return;
-    if (event.kind === 'disk' && !event.what.startsWith('notes')) {
+    if (event.kind === 'disk' && !event.what.startsWith('commit marker')) {
       g.fillStyle = text;
       g.fillRect(at - 3.5, down - 3.5, 7, 7);
     } else if (event.kind === 'commit') {
@@ -218,6 +218,6 @@ export class Diagram {
     } else {
       return;
     }
-    this.hot.push({x1: at, y1: down, x2: at, y2: down, event});
+    this.hitAreas.push({x1: at, y1: down, x2: at, y2: down, event});
   }
 }

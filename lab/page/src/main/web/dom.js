@@ -1,24 +1,24 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Text stays text: nothing on the page is made from markup.
+// DOM helpers. Content is always inserted as text, never parsed as HTML.
 
 export function element(name, text = '', className = '') {
-  const made = document.createElement(name);
-  made.textContent = text;
-  made.className = className;
-  return made;
+  const node = document.createElement(name);
+  node.textContent = text;
+  node.className = className;
+  return node;
 }
 
-/** Touches an element only if its text changes, since the browser lays out what was touched. */
-export function write(where, text) {
-  const said = String(text);
-  if (!where.firstChild) where.append(said);
-  else if (where.firstChild.data !== said) where.firstChild.data = said;
+/** Sets an element's text only if it has changed, to avoid unnecessary layouts. */
+export function write(target, text) {
+  const value = String(text);
+  if (!target.firstChild) target.append(value);
+  else if (target.firstChild.data !== value) target.firstChild.data = value;
 }
 
-/** A time that leads to its moment. */
-export function moment(ms, go) {
+/** Creates a button that jumps to the given time. */
+export function timeButton(ms, seek) {
   const time = element('button', `${(ms / 1000).toFixed(4)} s`);
-  time.title = 'Go to this moment';
-  time.onclick = () => go(ms);
+  time.title = 'Jump to this time';
+  time.onclick = () => seek(ms);
   return time;
 }

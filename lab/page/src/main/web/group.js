@@ -1,18 +1,18 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// One group: its logs now, its diagram, and what happened last.
+// The panel of one group: its logs, diagram and recent events.
 import {Counters} from './counters.js';
 import {Diagram} from './diagram.js';
-import {element, moment, write} from './dom.js';
+import {element, timeButton, write} from './dom.js';
 import {Logs} from './logs.js';
-import {place} from './run.js';
+import {floorIndex} from './run.js';
 
-const TOLD = 4;
-const TRACED = 200;
+const KEY_EVENTS_SHOWN = 4;
+const TRACE_LINES_SHOWN = 200;
 
 export class Group {
-  constructor(run, prices, tip, go, hand) {
+  constructor(run, prices, tip, seek, onMessageEdit) {
     this.run = run;
-    this.go = go;
+    this.seek = seek;
     this.box = element('section', '', 'group');
     this.box.dataset.protocol = run.protocol;
     const head = element('div', '', 'head');
@@ -21,9 +21,9 @@ export class Group {
     this.logs = new Logs(run);
     const canvas = document.createElement('canvas');
     canvas.setAttribute('role', 'img');
-    canvas.setAttribute('aria-label', 'Messages between replicas over time; the list below tells the changes in words');
+    canvas.setAttribute('aria-label', 'Messages between replicas over time; the list below describes the key events');
     this.happened = element('ol', '', 'happened');
-    this.happened.setAttribute('aria-label', 'What happened, newest first');
+    this.happened.setAttribute('aria-label', 'Key events, newest first');
     this.counters = new Counters(run, prices);
     this.trace = element('details', '', 'trace');
     this.lines = element('pre');
@@ -31,33 +31,36 @@ export class Group {
     this.trace.append(element('summary', 'Every event, newest first'), this.lines);
     this.trace.ontoggle = () => this.list();
     this.box.append(head, this.logs.box, canvas, this.counters.box, this.happened, this.trace);
-    this.diagram = new Diagram(canvas, run, tip, hand);
+    this.diagram = new Diagram(canvas, run, tip, onMessageEdit);
   }
 
-  /** All but the diagram. Reasons after `secretMs` would give away the answer to a question. */
-  show(nowMs, secretMs) {
+  /**
+   * Updates everything except the diagram. Hides explanations after `hiddenAfterMs`, which would reveal
+   * the answer to a question.
+   */
+  show(nowMs, hiddenAfterMs) {
     const {run} = this;
     const leader = run.leader(nowMs);
     this.nowMs = nowMs;
-    write(this.now, nowMs >= run.brokenMs ? '✕ a promise is broken'
-      : leader ? `${leader.name} leads ${run.words.epoch} ${leader.epoch}` : 'nobody leads');
+    write(this.now, nowMs >= run.violationMs ? '✕ safety violation'
+      : leader ? `${leader.name} leads ${run.words.epoch} ${leader.epoch}` : 'no leader');
     this.logs.draw(nowMs, this.diagram.width);
-    this.counters.draw(Math.min(nowMs, run.brokenMs));
-    this.tell(secretMs);
+    this.counters.draw(Math.min(nowMs, run.violationMs));
+    this.showKeyEvents(hiddenAfterMs);
     this.list();
   }
 
-  tell(secretMs) {
-    const {story} = this.run;
-    const until = place(story, this.nowMs);
-    if (until === this.told && secretMs === this.secretMs) return;
-    this.told = until;
-    this.secretMs = secretMs;
-    const known = story.slice(0, until + 1).filter(({kind, ms}) => ms <= secretMs || (kind !== 'why' && kind !== 'note'));
-    this.happened.replaceChildren(...known.slice(-TOLD).reverse().map(event => {
+  showKeyEvents(hiddenAfterMs) {
+    const {keyEvents} = this.run;
+    const until = floorIndex(keyEvents, this.nowMs);
+    if (until === this.lastShown && hiddenAfterMs === this.hiddenAfterMs) return;
+    this.lastShown = until;
+    this.hiddenAfterMs = hiddenAfterMs;
+    const known = keyEvents.slice(0, until + 1).filter(({kind, ms}) => ms <= hiddenAfterMs || (kind !== 'why' && kind !== 'note'));
+    this.happened.replaceChildren(...known.slice(-KEY_EVENTS_SHOWN).reverse().map(event => {
       const item = element('li', '', event.kind === 'VIOLATION' ? 'broken' : '');
       const where = event.at === 'world' ? '' : event.at === 'c0' ? 'you: ' : `${event.at}: `;
-      item.append(moment(event.ms, this.go), ` ${where}${event.what.replace(/^at \S+ /, 'fault: ')}`, element('small', event.meaning));
+      item.append(timeButton(event.ms, this.seek), ` ${where}${event.what.replace(/^at \S+ /, 'fault: ')}`, element('small', event.meaning));
       return item;
     }));
   }
@@ -65,8 +68,8 @@ export class Group {
   list() {
     if (!this.trace.open) return;
     const {events} = this.run;
-    const until = place(events, this.nowMs) + 1;
-    write(this.lines, events.slice(Math.max(0, until - TRACED), until).reverse().map(({ms, at, peer, kind, what}) => {
+    const until = floorIndex(events, this.nowMs) + 1;
+    write(this.lines, events.slice(Math.max(0, until - TRACE_LINES_SHOWN), until).reverse().map(({ms, at, peer, kind, what}) => {
       const other = peer && ` ${kind === 'recv' || peer === 'store' ? '←' : '→'} ${peer}`;
       return `${(ms / 1000).toFixed(6)} ${at}${other} ${kind} ${what}`;
     }).join('\n'));

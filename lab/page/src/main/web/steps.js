@@ -1,46 +1,49 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// The same steps in each protocol side by side, with the words of Paxos; as in docs/compare.md.
-import {element, moment} from './dom.js';
-import {place} from './run.js';
+// Compares equivalent steps across protocols in Paxos terms, as in docs/compare.md.
+import {element, timeButton} from './dom.js';
+import {floorIndex} from './run.js';
 
 const STEPS = [
-  ['prepare (1a)', 'Who may lead? A replica asks for a ballot: a number above all others.', {
+  ['prepare (1a)', 'A replica asks to lead, with a ballot number higher than any it has seen.', {
     raft: ['RequestVote', /^RequestVote/], vsr: ['StartViewChange', /^StartViewChange/],
     paxos: ['Prepare', /^Prepare\b/], s3: ['seal of the old epoch', /^#\d+ create log\S* \(seal\)/],
   }],
-  ['promise (1b)', 'The others accept nothing older from then on, and tell what they have.', {
+  ['promise (1b)', 'The others promise to reject lower ballots, and report what they have accepted.', {
     raft: ['VoteReply', /^VoteReply/], vsr: ['DoViewChange', /^DoViewChange/],
     paxos: ['Promise', /^Promise/], s3: ['the root object is replaced', /^#\d+ replace \S*root/],
   }],
-  ['leader of a ballot', 'Enough have promised.', {
+  ['leader of a ballot', 'A quorum has promised.', {
     raft: ['leader of a term', /^leader,/], vsr: ['primary of a view', /^primary,/],
     paxos: ['leader of a ballot', /^leader,/], s3: ['leader of an epoch', /^leader,/],
   }],
   ['accept (2a)', 'The leader proposes an entry.', {
     raft: ['Append', /^Append\b/], vsr: ['Prepare', /^Prepare\b/],
-    paxos: ['Accept', /^Accept\b/], s3: ['create, if nothing is there', /^#\d+ create log\S* \(data/],
+    paxos: ['Accept', /^Accept\b/], s3: ['create if absent', /^#\d+ create log\S* \(data/],
   }],
-  ['accepted (2b)', 'It is on a disk, or in the bucket.', {
+  ['accepted (2b)', 'The entry is durable on disk or in the bucket.', {
     raft: ['AppendOk', /^AppendOk/], vsr: ['PrepareOk', /^PrepareOk/],
-    paxos: ['Accepted', /^Accepted/], s3: ['answer 200', /^#\d+ create log\S* \(data.* -> 200$/],
+    paxos: ['Accepted', /^Accepted/], s3: ['200 response', /^#\d+ create log\S* \(data.* -> 200$/],
   }],
-  ['decided', 'A quorum has accepted it: committed for good.', {
+  ['decided', 'A quorum has accepted the entry, so it is committed.', {
     raft: ['commit', 'commit'], vsr: ['commit', 'commit'], paxos: ['commit', 'commit'], s3: ['commit', 'commit'],
   }],
 ];
 
 const LEADS = 2;
 
-/** The first event of a span that is such a step; null if there is none. */
+/** Returns the time of the first matching event in the interval, or null if there is none. */
 function first(run, test, fromMs, untilMs) {
-  for (let i = place(run.events, fromMs) + 1; i < run.events.length && run.events[i].ms <= untilMs; i++) {
+  for (let i = floorIndex(run.events, fromMs) + 1; i < run.events.length && run.events[i].ms <= untilMs; i++) {
     const event = run.events[i];
     if (test === 'commit' ? event.kind === 'commit' : event.kind !== 'recv' && test.test(event.what)) return event.ms;
   }
   return null;
 }
 
-/** When each step was first taken after a fault: phase 1 before somebody leads, the others then. */
+/**
+ * Returns when each step first occurs after a fault. Phase 1 must precede the election, and the
+ * other steps follow it.
+ */
 function timed(run, fromMs) {
   const next = run.faults.find(event => event.ms > fromMs);
   const until = next ? next.ms : run.endMs;
@@ -56,17 +59,17 @@ function timed(run, fromMs) {
   });
 }
 
-/** A table that fills as time goes on; a time in it leads to that moment. */
+/** A table of protocol steps that fills in during playback. Clicking a time jumps to it. */
 export class Steps {
-  constructor(table, go) {
+  constructor(table, seek) {
     this.table = table;
-    this.go = go;
+    this.seek = seek;
     this.known = new Map();
   }
 
   draw(groups, nowMs) {
     const columns = groups.map(({run}) => {
-      const fault = run.faults[place(run.faults, nowMs)];
+      const fault = run.faults[floorIndex(run.faults, nowMs)];
       const from = fault ? fault.ms : 0;
       const key = `${run.protocol} ${from}`;
       if (this.known.get(key)?.run !== run) this.known.set(key, {run, times: timed(run, from)});
@@ -76,16 +79,16 @@ export class Steps {
     if (shown === this.shown) return;
     this.shown = shown;
     const head = element('tr');
-    head.append(element('th', 'Paxos says'), ...columns.map(({run}) => element('th', run.words.short)));
+    head.append(element('th', 'Paxos step'), ...columns.map(({run}) => element('th', run.words.short)));
     const rows = STEPS.map(([word, meaning, words], i) => {
       const row = element('tr');
       const first = element('th');
       first.scope = 'row';
       first.append(element('b', word), element('small', meaning));
       row.append(first, ...columns.map(({run, times}) => {
-        const place = element('td', `${words[run.protocol][0]} `);
-        if (times[i] !== null) place.append(moment(times[i], this.go));
-        return place;
+        const cell = element('td', `${words[run.protocol][0]} `);
+        if (times[i] !== null) cell.append(timeButton(times[i], this.seek));
+        return cell;
       }));
       return row;
     });

@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// The protocols and the simulator, in a worker, so that the page stays quick meanwhile.
+// Runs the simulator in a web worker to keep the page responsive.
 
 async function webAssembly() {
   importScripts('lab-runtime.js');
@@ -7,7 +7,7 @@ async function webAssembly() {
   return (await TeaVM.wasmGC.load(new Uint8Array(bytes))).exports;
 }
 
-/** The same program as JavaScript, for browsers without WebAssembly GC: slower, and packed. */
+/** Loads the slower, compressed JavaScript build, for browsers without WebAssembly GC. */
 async function plain() {
   const packed = await fetch('lab-plain.pack');
   const text = await new Response(packed.body.pipeThrough(new DecompressionStream('gzip'))).blob();
@@ -17,15 +17,15 @@ async function plain() {
   return self;
 }
 
-const stages = location.search === '?plain' ? plain() : webAssembly().catch(plain);
+const api = location.search === '?plain' ? plain() : webAssembly().catch(plain);
 
 onmessage = async ({data: {id, call, args}}) => {
   let program;
   try {
-    program = await stages;
+    program = await api;
   } catch (e) {
     const needs = 'a browser such as Chrome 80, Firefox 113 or Safari 16.4';
-    postMessage({id, failure: `The simulator does not start here. It needs ${needs}. (${e.message})`});
+    postMessage({id, failure: `The simulator failed to start. It requires ${needs}. (${e.message})`});
     return;
   }
   try {

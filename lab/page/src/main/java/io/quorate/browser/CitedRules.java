@@ -4,14 +4,14 @@ package io.quorate.browser;
 
 import java.util.List;
 
-/** The rule behind an event, by its heading in the protocol's page in {@code docs/protocol}. */
+/** Maps trace events to the protocol rules that are documented in {@code docs/protocol}. */
 final class CitedRules {
   private static final String DURABLE = "Promise only what is durable";
   private static final String ROUND = "Serve a read by a later round";
 
   private CitedRules() {}
 
-  /** Pairs of a pattern for an event's kind and text, and a heading; the first that fits counts. */
+  /** Returns (regex, rule heading) pairs. The first match on an event's kind and text applies. */
   static List<List<String>> of(String protocol) {
     return switch (protocol) {
       case "raft" ->
@@ -47,7 +47,7 @@ final class CitedRules {
       default ->
           List.of(
               List.of("\\(seal\\)|a seal has", "Seal before taking over"),
-              List.of("-> (412|unclear)|does not hear", "Read back what is unclear"),
+              List.of("-> (412|unclear)|response to \\S+ lost", "Read back what is unclear"),
               List.of(" create log/", "Send the same bytes again"),
               List.of(" replace \\S*root", "Replace the root that you read first"),
               List.of("^commit ", "Acknowledge without gaps"),

@@ -14,10 +14,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Random use of the collections that Quorate uses; on the JVM and in a browser the same must come
- * of it.
- */
+/** Runs random collection operations, so that tests can compare the browser with the JVM. */
 public final class CollectionsProbe {
   private static long state;
 
@@ -177,7 +174,7 @@ public final class CollectionsProbe {
     return log.toString();
   }
 
-  /** What a walk of this kind and seed does, line by line. */
+  /** Runs the operations for a collection type and seed, and returns one line per operation. */
   public static String walk(String kind, int seed) {
     try {
       return switch (kind) {

@@ -17,7 +17,7 @@ import io.quorate.sim.oracle.ForwardingCore;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A backend that remembers the newest core of each replica, so that one can look into its log. */
+/** A backend wrapper that tracks each replica's current core, so that the page can show its log. */
 final class Cores extends ForwardingBackend {
   private final TreeMap<NodeId, ReplicaCore> cores = new TreeMap<>();
 
@@ -46,7 +46,7 @@ final class Cores extends ForwardingBackend {
     return backend.afterRestore(base, epoch);
   }
 
-  /** Makes its status once for each step: the stage looks at all replicas after every event. */
+  /** Caches the status between steps, because the lab polls all replicas after every event. */
   private static final class Watched extends ForwardingCore {
     private @Nullable ReplicaStatus status;
 

@@ -7,19 +7,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the run of a lesson may show, so that code and not the author of a lesson decides which
- * prediction was right:
+ * A condition on a recorded run that determines whether an answer is correct. It is evaluated over
+ * the time interval of its question:
  *
  * <pre>
- * raft n2 leads             at the end of the question; also "nobody" and "another" than before
- * raft n4 commits           something new while the question runs; also "nobody", "somebody"
- * raft n4 commits nothing   the contrary
- * raft n1 has 5 of 3        its log has an entry of term 3 at slot 5, at the end of the question
- * raft n1 loses entries     some that it had, while the question runs; also "keeps entries"
- * raft answers nobody       no client has an answer while the question runs; also "somebody"
- * raft breaks a promise     a check fails while the question runs; also "breaks nothing"
- * raft commits first        of all protocols, after the question was asked
- * s3 needs least messages   of all protocols, while it ran; also "disk writes", "requests"
+ * raft n2 leads             n2 is the leader at the end; also "nobody" or "another" (a new leader)
+ * raft n4 commits           its commit index advances; also "nobody" or "somebody"
+ * raft n4 commits nothing   its commit index does not advance
+ * raft n1 has 5 of 3        at the end, its log has an entry from term 3 at slot 5
+ * raft n1 loses entries     it discards log entries; also "keeps entries"
+ * raft answers nobody       no client receives a response; also "somebody"
+ * raft breaks a promise     a safety check fails; also "breaks nothing"
+ * raft commits first        it commits before any other protocol
+ * s3 needs least messages   it sends the fewest messages; also "disk writes" or "requests"
  * </pre>
  */
 record Fact(String protocol, String[] words) {
@@ -27,7 +27,7 @@ record Fact(String protocol, String[] words) {
   private static final Map<String, String> COUNTED =
       Map.of("messages", "send", "disk writes", "disk", "requests", "store");
 
-  /** Throws {@link IllegalArgumentException} if it is no fact. */
+  /** Parses a condition, or throws {@link IllegalArgumentException} if it is malformed. */
   static Fact parse(String text) {
     String[] words = text.trim().split("\\s+", 2);
     if (words.length < 2 || !PROTOCOLS.contains(words[0])) {
@@ -55,15 +55,15 @@ record Fact(String protocol, String[] words) {
     return new IllegalArgumentException(
         "\""
             + text
-            + "\" is no fact; facts read: raft n2 leads, raft n4 commits, raft n1 has 5 of 3, "
-            + "raft n1 loses entries, raft commits first, s3 needs least messages");
+            + "\" is not a valid condition. Examples: raft n2 leads, raft n4 commits, raft n1 has 5"
+            + " of 3, raft n1 loses entries, raft commits first, s3 needs least messages");
   }
 
   boolean holds(Map<String, Recording> runs, long fromNanos, long untilNanos) {
     Recording run = runs.get(protocol);
     if (run == null) {
       throw new IllegalArgumentException(
-          "the lesson has a fact about " + protocol + ", which it does not run");
+          "the lesson has a condition for " + protocol + ", which it does not run");
     }
     if (words[0].equals("needs")) {
       return isLeast(runs, fromNanos, untilNanos);

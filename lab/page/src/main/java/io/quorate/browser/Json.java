@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes maps, lists, texts, numbers and truth values as JSON. */
+/** Serializes maps, collections, strings, numbers and booleans as JSON. */
 final class Json {
   private Json() {}
 

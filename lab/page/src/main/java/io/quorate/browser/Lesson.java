@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * # title: Why a majority?
  * # about: Five replicas keep one log.
- * #   A line that is indented more goes on with the one before.
+ * #   An indented line continues the previous one.
  * # run: raft, vsr
  * nodes 5
  * at 2s partition n1+n2 for 3s
@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  * # until 4s: Three of five are a majority.
  * </pre>
  *
- * <p>{@code # without: sync} leaves a rule out, see {@link Rule}.
+ * <p>{@code # without: sync} disables a rule; see {@link Rule}.
  *
- * @param protocols those that are shown, in this order
- * @param without the rule that is left out; null if all hold
- * @param script the whole text
+ * @param protocols the protocols to run, in display order
+ * @param without the disabled rule, or null if all rules are enabled
+ * @param script the full scenario text
  */
 public record Lesson(
     String title,
@@ -42,26 +42,26 @@ public record Lesson(
     String script,
     List<Question> questions) {
 
-  /** Every event of a story stays in the page's memory. */
+  /** Limits the duration of a scenario, because the page keeps all events in memory. */
   private static final long TIME_MAX_NANOS = 300_000_000_000L;
 
-  /** A prediction: the run stops, asks, goes on, and shows which option came true. */
+  /** A multiple-choice question. Playback pauses for a prediction, then reveals the outcome. */
   public record Question(
       long askNanos, long untilNanos, String text, List<Option> options, String why) {}
 
-  /** One answer, and the fact that makes it the right one. */
+  /** A possible answer, and the condition under which it is correct. */
   public record Option(String text, Fact fact) {}
 
-  /** Reads a file; throws {@link IllegalArgumentException} naming what is wrong with it. */
+  /** Parses a lesson, or throws {@link IllegalArgumentException} if it is invalid. */
   public static Lesson parse(String text) {
     long nanos = SimScript.parse(text).timeNanos();
     if (nanos > TIME_MAX_NANOS) {
       throw new IllegalArgumentException(
-          "the page plays stories of up to "
+          "the lab supports scenarios of up to "
               + Times.text(TIME_MAX_NANOS)
-              + ", and this takes "
+              + ", but this one takes "
               + Times.text(nanos)
-              + ": shorten it, or run it by ./quorate sim --scenario");
+              + ". Shorten it, or run it with ./quorate sim --scenario");
     }
     Lesson lesson = new Reader(text).lesson();
     for (Question question : lesson.questions) {
@@ -69,7 +69,7 @@ public record Lesson(
         throw new IllegalArgumentException(
             "\""
                 + question.text()
-                + "\" ends after the story: write \"time "
+                + "\" ends after the scenario; set \"time "
                 + Times.text(question.untilNanos())
                 + "\" or more");
       }
@@ -78,9 +78,9 @@ public record Lesson(
   }
 
   /**
-   * Lets a protocol run as this lesson wants it from now on: with all its rules, or without one.
+   * Disables this lesson's rule if the protocol has it, and otherwise enables all rules.
    *
-   * @return the rule that it does without; null if it has all
+   * @return the disabled rule, or null if all rules are enabled
    */
   @Nullable Rule leaveOut(String protocol) {
     Rule rule = without != null && without.protocols().contains(protocol) ? without : null;
@@ -88,7 +88,7 @@ public record Lesson(
     return rule;
   }
 
-  /** For each question, which options came true. */
+  /** Returns the indexes of the correct options for each question. */
   List<List<Integer>> outcomes(Map<String, Recording> runs) {
     List<List<Integer>> all = new ArrayList<>();
     for (Question question : questions) {
@@ -104,7 +104,7 @@ public record Lesson(
     return all;
   }
 
-  /** For the page. */
+  /** Serializes this lesson for the page. */
   String json() {
     List<Object> asked = new ArrayList<>();
     for (Question question : questions) {
@@ -126,7 +126,7 @@ public record Lesson(
     return Json.write(all);
   }
 
-  /** Those that could be left out here. */
+  /** Returns the rules that can be disabled in this lesson's protocols. */
   private List<Object> rules() {
     List<Object> all = new ArrayList<>();
     for (Rule rule : Rule.values()) {
@@ -162,7 +162,9 @@ public record Lesson(
       }
       if (askNanos >= 0) {
         throw new IllegalArgumentException(
-            "\"" + question + "\" has no end: add \"# until TIME: why\" behind its options");
+            "\""
+                + question
+                + "\" has no end time; add \"# until TIME: explanation\" after its options");
       }
       Lesson lesson = new Lesson(title, about, protocols, without, script, questions);
       if (without != null && !lesson.isRun(without)) {
@@ -171,13 +173,13 @@ public record Lesson(
                 + without.word()
                 + "\" is a rule of "
                 + String.join(" and ", without.protocols())
-                + ", and this runs "
+                + ", but this scenario runs "
                 + String.join(", ", protocols));
       }
       return lesson;
     }
 
-    /** Comments without their marks; what is indented belongs to the one before. */
+    /** Returns the script's comments without their # prefix, with continuation lines joined. */
     private List<String> remarks() {
       List<String> remarks = new ArrayList<>();
       for (String line : script.split("\n", -1)) {
@@ -216,7 +218,9 @@ public record Lesson(
     private void end(long untilNanos, String why) {
       if (options.size() < 2 || untilNanos <= askNanos) {
         throw new IllegalArgumentException(
-            "\"" + question + "\" needs two options or more, and an end behind its beginning");
+            "\""
+                + question
+                + "\" needs at least two options, and an end time after its start time");
       }
       questions.add(new Question(askNanos, untilNanos, question, options, why));
       options = new ArrayList<>();
@@ -227,7 +231,7 @@ public record Lesson(
       int open = text.lastIndexOf('[');
       if (open < 0 || !text.endsWith("]")) {
         throw new IllegalArgumentException(
-            "\"" + text + "\" must end with the fact that makes it right, as in [raft n2 leads]");
+            "\"" + text + "\" must end with a condition, such as [raft n2 leads]");
       }
       return new Option(
           text.substring(0, open).trim(), Fact.parse(text.substring(open + 1, text.length() - 1)));

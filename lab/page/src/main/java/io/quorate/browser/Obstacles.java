@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Says why something does not happen, where no replica could: it takes a look at all disks and
- * links. What a replica refuses it explains itself, in the trace.
+ * Explains why a group is not making progress, using a global view of all disks and links. Replicas
+ * report their own rejections in the trace.
  */
 final class Obstacles {
-  /** An entry that waits so long for its commit deserves a word. */
+  /** How long an entry must remain uncommitted before the delay is explained. */
   private static final long ENTRY_NANOS = 15_000_000;
 
-  /** The same for a group: not at once, so that a lesson can ask first. */
+  /** How long to wait before explaining a lost quorum, so that a lesson can ask about it first. */
   private static final long GROUP_NANOS = 100_000_000;
 
   private final Stage stage;
@@ -28,7 +28,7 @@ final class Obstacles {
   private final Set<String> seals = new HashSet<>();
   private final Set<String> explained = new HashSet<>();
 
-  /** Where members change, the group's size is not that of the script, and nothing is counted. */
+  /** Whether to count quorums. False for S3, and if membership changes alter the group size. */
   private final boolean counts;
 
   private final int all;
@@ -44,7 +44,7 @@ final class Obstacles {
                 .noneMatch(each -> each.kind().family().equals("members"));
   }
 
-  /** An event of the trace. */
+  /** Explains a trace event if it shows a stale message, or a fenced or unacknowledged write. */
   void hear(Told event) {
     String what = event.what();
     if (event.kind().equals("ignore") && what.matches(".*: of (term|view|epoch|ballot) .*")) {
@@ -52,33 +52,34 @@ final class Obstacles {
         say(
             event.at(),
             what,
-            "The number in each message fences off whoever has missed a change of leaders.");
+            "Every message carries a term, view or ballot, which fences off senders that missed a"
+                + " leader change.");
       }
     } else if (event.at().equals("store") && what.contains(" create log/")) {
       explainWrite(event.peer(), what.split(" ", 4)[2], what);
     }
   }
 
-  /** Leaves out the 412 of a write that was only sent twice to be quicker. */
+  /** Explains the result of a PUT. Ignores a 412 that is only caused by a hedged request. */
   private void explainWrite(String writer, String key, String what) {
     if (what.contains("(seal)")) {
       if (what.contains("-> 200")) {
         seals.add(key);
       }
-    } else if (what.contains("-> 200, which")) {
+    } else if (what.contains("-> 200, response to")) {
       say(
           writer,
-          "its entry is in the bucket, but it does not hear so: not acknowledged",
-          "Without an answer a write may have been done, or not, or be still to come.");
+          "its entry is in the bucket, but the response was lost: not acknowledged",
+          "Without a response, the write may have succeeded, failed, or still be in flight.");
     } else if (what.contains("-> 412") && seals.contains(key)) {
       say(
           writer,
-          "its entry is not written: a seal has the key",
+          "its write is rejected: the key is sealed",
           "Each key is written once, so the bucket itself fences off an old leader.");
     }
   }
 
-  /** All replicas after an event. */
+  /** Checks the replicas for stalled commits and lost quorums. Called after every event. */
   void look(Collection<ReplicaView> replicas) {
     if (!counts) {
       return;
@@ -94,7 +95,7 @@ final class Obstacles {
     }
   }
 
-  /** Why the next entry of a leader is not committed, once for each. */
+  /** Explains why the leader's next entry is not committed, at most once per entry. */
   private void explainEntry(ReplicaView leader, Collection<ReplicaView> replicas) {
     boolean ownTermOnly = stage.protocol().equals("raft") && !Rule.OWN_TERM.isOff();
     long slot = leader.commit() + 1;
@@ -102,7 +103,7 @@ final class Obstacles {
         && slot < leader.last()
         && leader.epochAt(slot + 1) < leader.epoch()
         && 2 * copies(leader, slot + 1, replicas) > all) {
-      slot++; // of those that only this rule holds back, the last one
+      slot++; // find the last entry that only the current-term rule blocks
     }
     long epoch = leader.epochAt(slot);
     if (epoch == 0) {
@@ -120,19 +121,21 @@ final class Obstacles {
     if (old) {
       say(
           leader.name(),
-          where + ", but of term " + epoch + ": not counted",
-          "A leader counts copies of its own term only. Older entries are committed with "
-              + "the first one of its own that follows them.");
+          where + ", but is from term " + epoch + ": not counted",
+          "A leader commits by counting replicas only for entries of its current term. Older"
+              + " entries are committed together with the first such entry.");
     } else if (majority) {
       say(
           leader.name(),
-          where + ", but too few have told the leader: not committed",
-          "You see all disks. {at} knows only what was confirmed to it in this epoch.");
+          where + ", but the leader has too few acknowledgements: not committed",
+          "You can see all disks, but {at} knows only the acknowledgements it received in this"
+              + " epoch.");
     } else {
       say(
           leader.name(),
           where + ": no majority, not committed",
-          "Until a majority has it on disk, another leader may undo it. So its client waits.");
+          "Until a majority has the entry on disk, a new leader may overwrite it, so the client"
+              + " must wait.");
     }
   }
 
@@ -142,7 +145,7 @@ final class Obstacles {
         .count();
   }
 
-  /** Once for each time that a replica is in a minority. */
+  /** Reports that a replica cannot reach a majority, once per outage. */
   private void explainMinority(ReplicaView replica) {
     String name = replica.name();
     int reached = stage.reachedBy(name);
@@ -157,12 +160,12 @@ final class Obstacles {
         say(
             name,
             reach + "no commit, no linearizable read",
-            "The others may have another leader by now, so what {at} knows may be old.");
+            "The other replicas may have elected a new leader, so the state of {at} may be stale.");
       } else {
         say(
             name,
             reach + "it cannot become the leader",
-            "That takes a majority, so that two sides of a broken network never both go on.");
+            "An election needs a majority, so only one side of a partition can make progress.");
       }
     }
   }

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that happens to a group under a script, and what its replicas are like after each event, so
- * that a page can show any instant at once.
+ * The events of a scenario and the replica states after each one, so that the page can jump to any
+ * point in time.
  */
 public final class Recording {
-  /** A replica from an instant on; {@code events} were told before. */
+  /** A replica's state from a point in time on. {@code events} is the number of earlier events. */
   private record Frame(long nanos, int events, ReplicaView replica) {}
 
   private record BucketFrame(long nanos, int events, List<String> keys) {}
@@ -41,9 +41,9 @@ public final class Recording {
   }
 
   /**
-   * Runs a script to its end, or until something goes wrong.
+   * Runs a script until it ends or a check fails.
    *
-   * @throws IllegalArgumentException naming what is wrong with it
+   * @throws IllegalArgumentException if the script is invalid
    */
   public static Recording of(String protocol, String script) {
     Rule without = Lesson.parse(script).leaveOut(protocol);
@@ -101,7 +101,7 @@ public final class Recording {
     };
   }
 
-  /** Clients write their name and a serial number as one long number. */
+  /** Formats values that encode a client ID and a sequence number, for example as {@code c1.5}. */
   private static String readable(String what) {
     StringBuilder text = new StringBuilder();
     int at = 0;
@@ -122,22 +122,22 @@ public final class Recording {
     return text.toString();
   }
 
-  /** Its protocol. */
+  /** Returns the name of the protocol. */
   public String protocol() {
     return stage.protocol();
   }
 
-  /** What was told, in order. */
+  /** Returns the recorded events in order. */
   public List<Told> events() {
     return Collections.unmodifiableList(events);
   }
 
-  /** What went wrong; null if nothing did. */
+  /** Returns the failure message, or null if no check has failed. */
   public @Nullable String failure() {
     return stage.failure();
   }
 
-  /** A replica at an instant; null if there was none of this name. */
+  /** Returns a replica's state at the given time, or null if the replica did not exist. */
   public @Nullable ReplicaView replicaAt(String name, long nanos) {
     ReplicaView found = null;
     for (Frame frame : frames) {
@@ -151,12 +151,12 @@ public final class Recording {
     return found;
   }
 
-  /** Names of all replicas. */
+  /** Returns the names of all replicas. */
   public List<String> replicas() {
     return List.copyOf(now.keySet());
   }
 
-  /** Whether a replica gave up entries that it had, in a span of time. */
+  /** Returns true if the replica discarded log entries during the interval. */
   public boolean losesEntries(String name, long fromNanos, long untilNanos) {
     ReplicaView before = replicaAt(name, fromNanos);
     for (Frame frame : frames) {
@@ -176,12 +176,12 @@ public final class Recording {
     return false;
   }
 
-  /** Who led at an instant; empty if nobody did. */
+  /** Returns the leader at the given time, or an empty string if there was none. */
   public String leaderAt(long nanos) {
     return leaders.floorEntry(Math.max(0, nanos)).getValue();
   }
 
-  /** The first event of this kind in a span of time; null if there was none. */
+  /** Returns the first event of the given kind in the interval, or null if there is none. */
   public @Nullable Told first(String kind, long fromNanos, long untilNanos) {
     return events.stream()
         .filter(each -> each.kind().equals(kind))
@@ -190,7 +190,7 @@ public final class Recording {
         .orElse(null);
   }
 
-  /** Number of events of this kind in a span of time; requests to the store when they are sent. */
+  /** Counts events of the given kind in the interval. Store requests count once, when sent. */
   public long count(String kind, long fromNanos, long untilNanos) {
     return events.stream()
         .filter(each -> each.kind().equals(kind) && each.peer().isEmpty() == !kind.equals("send"))
@@ -198,7 +198,7 @@ public final class Recording {
         .count();
   }
 
-  /** Each epoch with the number of its entries. */
+  /** Run-length encodes the epochs as a flat list of (epoch, count) pairs. */
   private static List<Long> inRuns(List<Long> epochs) {
     List<Long> runs = new ArrayList<>();
     int length = 0;
@@ -213,7 +213,7 @@ public final class Recording {
     return runs;
   }
 
-  /** All of it, for the page. */
+  /** Serializes this recording for the page. */
   String json() {
     Map<String, Integer> meanings = new LinkedHashMap<>();
     List<Object> told = new ArrayList<>();

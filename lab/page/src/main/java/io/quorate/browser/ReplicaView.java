@@ -5,16 +5,16 @@ package io.quorate.browser;
 import java.util.List;
 
 /**
- * A replica at an instant.
+ * The state of a replica at one point in time.
  *
- * @param life {@code up}, {@code frozen}, or {@code down}
- * @param role its protocol's word in lower case; empty while it is down
- * @param epoch term, view or epoch
- * @param leader whom it follows; empty if nobody
- * @param commit last slot that it knows is committed
- * @param durable last slot that is synced on its disk
- * @param first slot of the first of {@code epochs}
- * @param epochs of the entries of its log, in order; of a replica that is down: of its disk
+ * @param life {@code up}, {@code frozen} or {@code down}
+ * @param role the role in lower case, or empty while the replica is down
+ * @param epoch the current term, view or epoch
+ * @param leader the leader that the replica follows, or empty if none
+ * @param commit the last slot that is known to be committed
+ * @param durable the last slot that is synced to disk
+ * @param first the slot of the first element of {@code epochs}
+ * @param epochs the epoch of each log entry, read from disk if the replica is down
  */
 public record ReplicaView(
     String name,
@@ -27,17 +27,17 @@ public record ReplicaView(
     long first,
     List<Long> epochs) {
 
-  /** Last slot of its log. */
+  /** Returns the last slot in the log. */
   public long last() {
     return first + epochs.size() - 1;
   }
 
-  /** Epoch of the entry at a slot; 0 if it is not there. */
+  /** Returns the epoch of the entry at the slot, or 0 if there is no such entry. */
   public long epochAt(long slot) {
     return slot < first || slot > last() ? 0 : epochs.get((int) (slot - first));
   }
 
-  /** Whether it leads, as far as it knows. */
+  /** Returns true if the replica considers itself the leader. */
   public boolean leads() {
     return role.equals("leader");
   }

@@ -11,11 +11,11 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.vsr.world.VsrWorlds;
 import java.time.Duration;
 
-/** Runs whole seeds, so that browser and JVM can be compared. */
+/** Runs seeded simulations, so that tests can compare the browser with the JVM. */
 public final class Seeds {
   private Seeds() {}
 
-  /** The backend of this name. */
+  /** Returns the simulated backend with the given name. */
   static SimBackend backend(String name) {
     return switch (name) {
       case "raft" -> RaftWorlds.swarm();
@@ -24,11 +24,11 @@ public final class Seeds {
       case "s3" -> S3Worlds.swarm();
       default ->
           throw new IllegalArgumentException(
-              "\"" + name + "\" is no protocol; there are raft, vsr, paxos and s3");
+              "\"" + name + "\" is not a known protocol; use raft, vsr, paxos or s3");
     };
   }
 
-  /** One run with drawn faults: its trace hash, number of events, and what went wrong, if so. */
+  /** Runs a seed with random faults, and returns the trace hash, event count and any failure. */
   public static String run(String protocol, long seed, int seconds) {
     SimResult result =
         Simulation.of(backend(protocol))

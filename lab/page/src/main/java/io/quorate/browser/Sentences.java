@@ -4,13 +4,13 @@ package io.quorate.browser;
 
 import io.quorate.sim.trace.TraceLine;
 
-/** Says in one sentence what an event means, to people who do not know the protocol. */
+/** Explains each trace event in one sentence, for readers who are new to the protocol. */
 final class Sentences {
-  private static final String SIGN_OF_LIFE =
-      "{at} tells {peer} that it still leads, and how far the log is committed.";
+  private static final String SIGN_OF_LIFE = "{at} sends {peer} a heartbeat with its commit index.";
   private static final String READ_QUESTION =
-      "{at} asks the leader {peer} up to where a fresh read must see.";
-  private static final String READ_ANSWER = "{at} tells {peer} up to where its read must see.";
+      "{at} asks the leader {peer} which index a linearizable read must wait for.";
+  private static final String READ_ANSWER =
+      "{at} sends {peer} the index that its read must wait for.";
 
   private Sentences() {}
 
@@ -18,44 +18,45 @@ final class Sentences {
     String what = line.what().toString();
     return switch (line.kind()) {
       case SEND -> message(protocol, what);
-      case DELIVER -> "This arrives: " + swapped(message(protocol, what));
-      case DROP -> "This never reaches {peer}.";
+      case DELIVER -> "Delivered: " + swapped(message(protocol, what));
+      case DROP -> "This message to {peer} is lost.";
       case PERSIST ->
-          what.startsWith("notes")
-              ? "{at} notes this for its next start; nothing waits for it."
-              : "{at} has synced this to its disk: it survives a crash.";
+          what.startsWith("commit marker")
+              ? "{at} records its commit index for the next restart, without waiting for a sync."
+              : "{at} has synced this write to disk, so it survives a crash.";
       case COMMIT ->
           protocol.equals("s3")
               ? "The bucket has this entry, so it is committed: no later leader can undo it."
-              : "{at} knows that a majority has this entry on disk: it is committed for good.";
+              : "{at} knows that a majority has this entry on disk, so it is committed.";
       case ROLE -> role(what);
-      case SNAPSHOT -> "A snapshot stands for the beginning of the log, which can then go.";
+      case SNAPSHOT -> "A snapshot replaces a prefix of the log, which can then be deleted.";
       case LIFE -> life(what);
-      case FAULT -> "The script does this to the group.";
-      case CALL -> "{at} asks for this, and waits.";
-      case REPLY -> "{at} has its answer.";
+      case FAULT -> "The scenario injects this fault.";
+      case CALL -> "{at} sends this request and waits for the response.";
+      case REPLY -> "{at} receives the response.";
       case NOTE -> note(what);
-      case IGNORED -> "This message changes nothing at {at}.";
-      case VIOLATION -> "A promise is broken.";
+      case IGNORED -> "{at} ignores this message.";
+      case VIOLATION -> "A safety property is violated.";
       case STORE -> store(line, what);
-      case EFFECT -> "Something outside of the group is asked for.";
+      case EFFECT -> "The group calls an external service.";
     };
   }
 
-  /** What its sender meant, told where it arrives. */
+  /** Swaps the sender and receiver placeholders, to reuse a send description for the delivery. */
   private static String swapped(String meaning) {
     return meaning.replace("{at}", "{}").replace("{peer}", "{at}").replace("{}", "{peer}");
   }
 
   private static String note(String what) {
     if (what.contains("not counted until")) {
-      return "A majority has this entry, but it is of an older term: {at} may not count it yet.";
+      return "A majority has this entry, but it is from an older term, so {at} cannot commit it"
+                 + " yet.";
     }
     if (what.contains("no vote:") || what.contains("no promise:")) {
-      return "{at} refuses. Whoever is refused by too many does not lead.";
+      return "{at} rejects the candidate, which needs a quorum to become leader.";
     }
     if (what.contains("no take-over:")) {
-      return "{at} leaves the leader alone: whoever still writes to the bucket is alive.";
+      return "{at} does not take over, because the leader is still writing to the bucket.";
     }
     if (what.contains("give way")) {
       return "{at} overwrites entries that were never committed.";
@@ -64,77 +65,79 @@ final class Sentences {
       return "The logs differ here, so {at} looks for the last entry that both have.";
     }
     if (what.contains("heard no primary") || what.contains("heard no leader")) {
-      return "{at} misses the leader, and wants another one to lead.";
+      return "{at} has not heard from the leader, and tries to replace it.";
     }
     if (what.contains("steps down") || what.contains("resigns")) {
-      return "{at} can commit nothing any more, and stops leading.";
+      return "{at} can no longer commit entries, so it steps down.";
     }
     if (what.contains("is sealed at")) {
-      return "{at} has found the seal: its epoch is over, and nothing from there on counts.";
+      return "{at} has found a seal: its epoch has ended, and its entries after the seal are not"
+                 + " committed.";
     }
     if (what.contains("Seal before taking over")) {
-      return "{at} closes the old epoch in the bucket: its leader can write nothing more there.";
+      return "{at} seals the old epoch in the bucket, so the old leader cannot append to it.";
     }
     if (what.contains("snapshot")) {
-      return "A snapshot stands for the beginning of the log, which can then go.";
+      return "A snapshot replaces a prefix of the log, which can then be deleted.";
     }
     return "{at} applies a rule of its protocol.";
   }
 
   private static String life(String what) {
     if (what.startsWith("starts")) {
-      return "{at} starts with what its disk holds.";
+      return "{at} starts and recovers its state from disk.";
     }
     if (what.startsWith("crashes")) {
-      return "{at} loses its power: only what was synced is left.";
+      return "{at} crashes and loses all data that was not synced.";
     }
     if (what.startsWith("freezes")) {
-      return "{at} stands still, and does not know it.";
+      return "{at} is paused, as in a long garbage collection.";
     }
     if (what.startsWith("thaws")) {
-      return "{at} goes on as if no time had passed.";
+      return "{at} resumes, unaware that it was paused.";
     }
-    return "{at} goes on with these members.";
+    return "{at} now uses this membership configuration.";
   }
 
   private static String role(String what) {
     if (what.startsWith("LEADER")) {
-      return "{at} leads from now on: it alone orders commands in this epoch.";
+      return "{at} becomes the leader: only it can order commands in this epoch.";
     }
     if (what.startsWith("CANDIDATE of") || what.startsWith("VIEW CHANGE of")) {
-      return "{at} has heard who leads now, and waits for the log that holds.";
+      return "{at} knows the new leader and waits for its log.";
     }
     if (what.startsWith("CANDIDATE") || what.startsWith("VIEW CHANGE")) {
-      return "{at} sees no leader, and takes steps to have another one.";
+      return "{at} has no leader and starts an election.";
     }
     if (what.startsWith("FOLLOWER of")) {
       return "{at} follows this leader.";
     }
-    return "{at} does not lead, and waits for a leader.";
+    return "{at} waits for a leader.";
   }
 
   private static String store(TraceLine line, String what) {
     if (line.at().equals("store")) {
-      if (what.endsWith("does not hear")) {
-        return "The bucket answers, and the answer is lost: {peer} does not know what was done.";
+      if (what.contains(", response to ")) {
+        return "The bucket's response is lost, so {peer} does not know whether the request"
+                   + " succeeded.";
       }
       if (what.endsWith("412")) {
-        return "Something is there already, so the bucket changes nothing and says so to {peer}.";
+        return "The precondition failed, so the bucket rejects the write from {peer}.";
       }
-      return "The bucket does what {peer} asked for.";
+      return "The bucket executes the request from {peer}.";
     }
     if (line.peer() != null) {
       return what.contains("-> unclear")
-          ? "{at} does not learn whether the bucket did it."
-          : "The answer of the bucket reaches {at}.";
+          ? "{at} does not know whether the bucket executed the request."
+          : "{at} receives the bucket's response.";
     }
     if (what.contains(" create ")) {
-      return "{at} writes this to the bucket, but only if nobody has written there before.";
+      return "{at} creates this object, on the condition that the key does not exist yet.";
     }
     if (what.contains(" replace ")) {
-      return "{at} replaces this in the bucket, but only if nobody else has changed it.";
+      return "{at} replaces this object, on the condition that it has not changed.";
     }
-    return "{at} asks the bucket.";
+    return "{at} sends a request to the bucket.";
   }
 
   static String message(String protocol, String what) {
@@ -154,30 +157,36 @@ final class Sentences {
   private static String raft(String name) {
     return switch (name) {
       case "PreVote" ->
-          "{at} asks {peer} whether it would get a vote, before it disturbs anybody with a new"
+          "{at} asks whether {peer} would vote for it, before disrupting the group with a new"
               + " term.";
-      case "PreVoteReply" -> "{at} tells {peer} whether it would vote for it.";
-      case "RequestVote" -> "{at} asks {peer} for its vote, and shows how far its log reaches.";
+      case "PreVoteReply" -> "{at} replies whether it would vote for {peer}.";
+      case "RequestVote" ->
+          "{at} requests a vote from {peer}, and includes its last log index and term.";
       case "VoteReply" ->
-          "{at} answers {peer}: it votes once a term, and only for a log as complete as its own.";
-      case "Append" -> "{at} sends {peer} entries to write behind those that both have.";
+          "{at} replies to {peer}. It votes once per term, and only for a log at least as up to"
+              + " date as its own.";
+      case "Append" -> "{at} sends {peer} entries to append to its log.";
       case "Heartbeat" -> SIGN_OF_LIFE;
-      case "AppendOk" -> "{at} tells {peer} up to where it has the log on disk.";
-      case "AppendReject" -> "{at} lacks what comes before, and tells {peer} where to try again.";
-      case "StaleTerm" -> "{at} tells {peer} that there is a later term: it leads no more.";
-      case "SnapshotChunk" -> "{at} sends {peer} a snapshot, since the old entries are gone.";
-      case "SnapshotAck" -> "{at} tells {peer} how much of the snapshot it has.";
-      case "TimeoutNow" -> "{at} hands over to {peer}: it may stand for election at once.";
+      case "AppendOk" -> "{at} acknowledges to {peer} the entries that it has synced to disk.";
+      case "AppendReject" ->
+          "{at} lacks the preceding entry, and asks {peer} to retry from an earlier index.";
+      case "StaleTerm" -> "{at} notifies {peer} of a higher term, so {peer} must step down.";
+      case "SnapshotChunk" ->
+          "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
+      case "SnapshotAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
+      case "TimeoutNow" -> "{at} transfers leadership: {peer} may start an election immediately.";
       case "ReadIndex" -> READ_QUESTION;
       case "ReadIndexReply" -> READ_ANSWER;
-      case "RepairQuery" -> "{at} has a damaged log, and asks {peer} how long it must become.";
-      case "RepairGoal" -> "{at} tells {peer} up to where it must have the log before it may vote.";
+      case "RepairQuery" ->
+          "{at} has a corrupt log, and asks {peer} up to which index it must be restored.";
+      case "RepairGoal" ->
+          "{at} sends {peer} the index that its log must reach before it may vote.";
       case "FetchEntries" -> "{at} asks {peer} for entries that its disk has lost.";
-      case "FetchReply" ->
-          "{at} gives {peer} the entries that it asked for, as far as it has them.";
+      case "FetchReply" -> "{at} sends {peer} the requested entries that it has.";
       case "SnapshotWanted" -> "{at} asks {peer} for a snapshot in place of lost entries.";
-      case "TermQuery" -> "{at} has forgotten what it promised, and asks {peer} for its term.";
-      case "TermReply" -> "{at} tells {peer} its term.";
+      case "TermQuery" ->
+          "{at} has lost its stored term and vote, and asks {peer} for the current term.";
+      case "TermReply" -> "{at} sends {peer} its current term.";
       default -> "";
     };
   }
@@ -185,25 +194,27 @@ final class Sentences {
   private static String vsr(String name) {
     return switch (name) {
       case "StartViewChange" ->
-          "{at} tells {peer} that the primary seems gone, and that the next in turn should lead.";
+          "{at} suspects that the primary has failed, and proposes a view change to {peer}.";
       case "DoViewChange" ->
-          "{at} gives its log to {peer}, the primary to be, which takes the best of a majority.";
-      case "StartView" -> "{at} leads the new view, and tells {peer} which log holds.";
-      case "RequestStartView" -> "{at} asks {peer} which log holds in this view.";
+          "{at} sends its log to the next primary, {peer}, which picks the most recent log from a"
+              + " majority.";
+      case "StartView" -> "{at} is the primary of the new view, and sends {peer} the chosen log.";
+      case "RequestStartView" -> "{at} asks {peer} for the log of the current view.";
       case "Prepare" -> "{at} sends {peer} the next entry of the log.";
-      case "PrepareOk" -> "{at} tells {peer} up to where it has the log on disk.";
+      case "PrepareOk" -> "{at} acknowledges to {peer} the entries that it has synced to disk.";
       case "Commit" -> SIGN_OF_LIFE;
-      case "CommitOk" -> "{at} tells the primary {peer} that it follows, and how far it is.";
+      case "CommitOk" -> "{at} acknowledges the primary {peer} and reports its progress.";
       case "GetPrepares" -> "{at} lacks entries, and asks {peer} for them.";
-      case "Prepares" -> "{at} gives {peer} the entries that it lacks.";
-      case "StateChunk" -> "{at} sends {peer} a snapshot, since the old entries are gone.";
-      case "StateAck" -> "{at} tells {peer} how much of the snapshot it has.";
+      case "Prepares" -> "{at} sends {peer} the missing entries.";
+      case "StateChunk" ->
+          "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
+      case "StateAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
       case "ReadIndex" -> READ_QUESTION;
       case "ReadIndexReply" -> READ_ANSWER;
-      case "Recovery" -> "{at} has lost its disk, and asks {peer} what it may have promised.";
-      case "RecoveryResponse" -> "{at} tells {peer} what it needs to take part again.";
-      case "Members" -> "{at} tells {peer} who belongs to the group.";
-      case "GetMembers" -> "{at} asks {peer} who belongs to the group.";
+      case "Recovery" -> "{at} has lost its disk, and asks {peer} for the current view and log.";
+      case "RecoveryResponse" -> "{at} sends {peer} the state that it needs to rejoin the group.";
+      case "Members" -> "{at} sends {peer} the group's membership.";
+      case "GetMembers" -> "{at} asks {peer} for the group's membership.";
       default -> "";
     };
   }
@@ -211,26 +222,30 @@ final class Sentences {
   private static String paxos(String name) {
     return switch (name) {
       case "Prepare" ->
-          "{at} asks {peer} for a promise: accept nothing in earlier ballots, and tell what you"
-              + " have accepted.";
+          "{at} asks {peer} to promise to reject lower ballots, and to report the values it has"
+              + " accepted.";
       case "Promise" ->
-          "{at} promises {peer} its ballot, and tells what it has accepted: that may be decided.";
-      case "Outbid" -> "{at} refuses {peer}: it has promised a higher ballot, or hears a leader.";
+          "{at} promises {peer} to reject lower ballots, and reports its accepted values, which may"
+              + " have been chosen.";
+      case "Outbid" ->
+          "{at} rejects {peer}, because it has promised a higher ballot or still has a leader.";
       case "Accept" -> "{at} asks {peer} to accept entries in its ballot.";
-      case "Accepted" -> "{at} tells {peer} what it has accepted, on its disk.";
+      case "Accepted" ->
+          "{at} confirms to {peer} that it has accepted the entries and synced them to disk.";
       case "Alive" -> SIGN_OF_LIFE;
       case "Fetch" -> "{at} asks {peer} for entries that it lacks.";
-      case "Fetched" -> "{at} gives {peer} entries that it has accepted.";
-      case "SnapshotChunk" -> "{at} sends {peer} a snapshot, since the old entries are gone.";
-      case "SnapshotAck" -> "{at} tells {peer} how much of the snapshot it has.";
+      case "Fetched" -> "{at} sends {peer} entries that it has accepted.";
+      case "SnapshotChunk" ->
+          "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
+      case "SnapshotAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
       case "SnapshotWanted" -> "{at} asks {peer} for a snapshot in place of a damaged entry.";
-      case "TakeOver" -> "{at} hands over to {peer}: it may ask for a ballot at once.";
+      case "TakeOver" -> "{at} transfers leadership: {peer} may start a new ballot immediately.";
       case "ReadIndex" -> READ_QUESTION;
       case "ReadIndexReply" -> READ_ANSWER;
-      case "Mend" -> "{at} asks {peer} for entries that its disk has damaged.";
-      case "Mended" -> "{at} gives {peer} the entries that it asked for, as far as it has them.";
-      case "Recall" -> "{at} has forgotten what it promised, and asks {peer} what it knows.";
-      case "Recollection" -> "{at} tells {peer} the highest ballot that it knows.";
+      case "Mend" -> "{at} asks {peer} for copies of its corrupt entries.";
+      case "Mended" -> "{at} sends {peer} the requested entries that it has.";
+      case "Recall" -> "{at} has lost its stored promises, and asks {peer} for the highest ballot.";
+      case "Recollection" -> "{at} sends {peer} the highest ballot that it knows.";
       default -> "";
     };
   }
@@ -238,14 +253,14 @@ final class Sentences {
   private static String s3(String name) {
     return switch (name) {
       case "Push" ->
-          "{at} gives {peer} what it has written to the bucket, to spare it the reading.";
+          "{at} forwards new entries to {peer}, which then need not read them from the bucket.";
       case "Heartbeat" -> SIGN_OF_LIFE;
-      case "PushCredit" -> "{at} tells the leader {peer} that it follows, and how far it is.";
+      case "PushCredit" -> "{at} acknowledges the leader {peer} and reports its progress.";
       case "ReadIndex" -> READ_QUESTION;
       case "ReadIndexReply" -> READ_ANSWER;
-      case "HandOver" -> "{at} stops to lead, and lets {peer} take over.";
-      case "Ping" -> "{at} asks {peer} whether it is there.";
-      case "Pong" -> "{at} tells {peer} that it is there.";
+      case "HandOver" -> "{at} steps down and transfers leadership to {peer}.";
+      case "Ping" -> "{at} checks whether {peer} is alive.";
+      case "Pong" -> "{at} confirms to {peer} that it is alive.";
       default -> "";
     };
   }

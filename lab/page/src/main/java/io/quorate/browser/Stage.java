@@ -31,14 +31,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group under a script, event by event, as {@code ./quorate sim --scenario} runs it until the
- * time of the script is over. The same script always does the same, so going back means to run
- * again, and another end of a story is the same script with another line.
+ * Runs a scenario one event at a time, with the same events as {@code ./quorate sim --scenario} up
+ * to the script's end time. Runs are deterministic, so rewinding replays the script, and forking
+ * replays it with an extra line.
  */
 public final class Stage {
   private static final long EVENTS_MAX = 3_000_000;
 
-  /** So many entries of a log are told, the newest. */
+  /** The maximum number of log entries shown. Older entries are omitted. */
   private static final int ENTRIES_MAX = 256;
 
   private final String protocol;
@@ -52,9 +52,9 @@ public final class Stage {
   private long seen;
 
   /**
-   * A group at the beginning of a script.
+   * Creates a simulation at the start of the script.
    *
-   * @throws IllegalArgumentException naming the line that is wrong, or the protocol
+   * @throws IllegalArgumentException if the script or the protocol is invalid
    */
   public Stage(String protocol, String script) {
     this.protocol = protocol;
@@ -64,7 +64,7 @@ public final class Stage {
     Simulation.of(backend).check(plan);
     if (plan.quorum() != 0) {
       throw new IllegalArgumentException(
-          "The lab supports only majorities. Remove \"quorum\", or use quorate sim.");
+          "the lab supports only majority quorums. Remove \"quorum\", or use quorate sim");
     }
     SimBackend suited = plan.base().equals("calm") ? backend.ordinarily() : backend;
     SimBackend watched =
@@ -88,37 +88,37 @@ public final class Stage {
     return made;
   }
 
-  /** Its protocol. */
+  /** Returns the name of the protocol. */
   public String protocol() {
     return protocol;
   }
 
-  /** What it runs. */
+  /** Returns the plan that was parsed from the script. */
   public SimPlan plan() {
     return plan;
   }
 
-  /** Virtual time. */
+  /** Returns the current virtual time. */
   public long nowNanos() {
     return world.now();
   }
 
-  /** Hash over all that happened so far. */
+  /** Returns the hash of the trace so far. */
   public long hash() {
     return world.trace().hash();
   }
 
-  /** What went wrong; null while nothing did. */
+  /** Returns the failure message, or null if no check has failed. */
   public @Nullable String failure() {
     return world.failure();
   }
 
-  /** Lets the next thing happen; false if none does by the end of the script. */
+  /** Runs the next event. Returns false if there is none before the script ends. */
   public boolean step() {
     return step(plan.timeNanos());
   }
 
-  /** Lets the next thing happen if it does by then. */
+  /** Runs the next event if it is due by the given time. */
   private boolean step(long untilNanos) {
     boolean[] stepped = {false};
     return world.runUntil(
@@ -130,32 +130,32 @@ public final class Stage {
         untilNanos);
   }
 
-  /** Lets time pass up to an instant, or the end of the script. */
+  /** Advances to the given time or the end of the script, whichever comes first. */
   public void runUntil(long nanos) {
     world.runUntil(Math.min(nanos, plan.timeNanos()));
   }
 
-  /** The same group at an earlier or later instant. */
+  /** Returns a new simulation of the same script, advanced to the given time. */
   public Stage at(long nanos) {
     Stage again = new Stage(protocol, script);
     again.runUntil(nanos);
     return again;
   }
 
-  /** The same group with something else to happen from now on, such as {@code crash leader}. */
+  /** Returns a copy with an extra fault at the current time, such as {@code crash leader}. */
   public Stage fork(String what) {
     Stage other = new Stage(protocol, withLine(script, world.now(), what));
     other.runUntil(world.now());
     return other;
   }
 
-  /** A script with one more line, for something that happens at this time. */
+  /** Returns the script with an extra line that injects a fault just after the given time. */
   static String withLine(String script, long nanos, String what) {
     String end = script.endsWith("\n") || script.isEmpty() ? "" : "\n";
     return script + end + "at " + (nanos / 1_000 + 1) + "us " + what + "\n";
   }
 
-  /** What happened since the last call. */
+  /** Returns the trace lines added since the previous call. */
   public List<TraceLine> news() {
     long count = world.trace().count();
     if (count == seen) {
@@ -166,12 +166,14 @@ public final class Stage {
     return lines;
   }
 
-  /** All replicas as they are now, in the order of their names. */
+  /** Returns the current state of all replicas, sorted by name. */
   public List<ReplicaView> replicas() {
     return cluster.nodes().stream().filter(node -> !node.isGone()).map(this::view).toList();
   }
 
-  /** The same object as before while nothing has changed, since somebody may look all the time. */
+  /**
+   * Returns a replica's state. Reuses the previous instance if unchanged, as calls are frequent.
+   */
   private ReplicaView view(SimNode node) {
     ReplicaView before = views.get(node.id());
     ReplicaStatus status = node.status();
@@ -234,13 +236,13 @@ public final class Stage {
     return epochs;
   }
 
-  /** Who leads, as the group sees it; empty if nobody does. */
+  /** Returns the current leader, or an empty string if there is none. */
   public String leader() {
     SimNode leader = cluster.leader();
     return leader == null ? "" : leader.id().value();
   }
 
-  /** How many replicas that run can hear this one and answer it, itself included. */
+  /** Counts the live replicas that have a two-way connection to this one, including itself. */
   int reachedBy(String name) {
     int reached = 1;
     for (SimNode node : cluster.nodes()) {
@@ -255,7 +257,10 @@ public final class Stage {
     return reached;
   }
 
-  /** Keys of the log in the bucket, such as {@code 1/4} for slot 4 of epoch 1; others have none. */
+  /**
+   * Returns the bucket's log keys, such as {@code 1/4} for epoch 1, slot 4. The list is empty if
+   * the backend has no bucket.
+   */
   public List<String> bucket() {
     SimBucket bucket = cluster.bucket();
     if (bucket == null) {

@@ -12,13 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 
-/** What the page calls. Answers are JSON; wrong input gives {@code {"error": "one sentence"}}. */
+/**
+ * The API exported to JavaScript. Results are JSON; invalid input returns {@code {"error":
+ * "message"}}.
+ */
 public final class Stages {
   private static final Map<String, Recording> RUNS = new LinkedHashMap<>();
 
   private Stages() {}
 
-  /** Nothing: the page calls the others. */
+  /** An empty entry point for TeaVM. The page calls the exported methods directly. */
   public static void main(String[] args) {}
 
   private static String answer(Supplier<String> made) {
@@ -29,7 +32,7 @@ public final class Stages {
     }
   }
 
-  /** Title, text, protocols and questions of a lesson or a plain scenario, before it runs. */
+  /** Parses a lesson or scenario, and returns its title, description, protocols and questions. */
   @JSExport
   public static String lesson(String script) {
     return answer(() -> {
@@ -39,7 +42,7 @@ public final class Stages {
     });
   }
 
-  /** All that happens to a protocol under a script. */
+  /** Runs a script on a protocol and returns the recording. */
   @JSExport
   public static String record(String protocol, String script) {
     return answer(() -> {
@@ -49,13 +52,13 @@ public final class Stages {
     });
   }
 
-  /** For each question of a lesson, which options came true in the runs since it was read. */
+  /** Returns each question's correct options, based on the runs recorded for the current lesson. */
   @JSExport
   public static String outcomes(String script) {
     return answer(() -> Json.write(Lesson.parse(script).outcomes(RUNS)));
   }
 
-  /** The script with something more that happens from this time on. */
+  /** Returns the script with an extra fault at the given time. */
   @JSExport
   public static String fork(String script, double nanos, String what) {
     return answer(() -> {
@@ -66,8 +69,8 @@ public final class Stages {
   }
 
   /**
-   * What {@code ./quorate sim --scenario} says of a script: the hash of its trace, and what went
-   * wrong, if so. With the option that this command needs to leave out the same rule.
+   * Runs a script as {@code ./quorate sim --scenario} does. Returns the trace hash, any failure,
+   * and the command-line option that disables the same rule.
    */
   @JSExport
   public static String check(String protocol, String script) {

@@ -3,13 +3,13 @@
 package io.quorate.browser;
 
 /**
- * Something that happened, as it is told.
+ * A trace event with its explanation.
  *
- * @param kind see {@link io.quorate.sim.trace.TraceKind#word}; {@code why} says why something did
- *     not happen
- * @param at a replica, a client, {@code store}, or {@code world}
- * @param peer the other end of a message or request; empty if there is none
- * @param what in the words of the trace
- * @param meaning one sentence, in which {at} and {peer} stand for the two places
+ * @param kind a {@link io.quorate.sim.trace.TraceKind#word}, or {@code why} for the explanation of
+ *     a stall
+ * @param at a replica, a client, {@code store} or {@code world}
+ * @param peer the other endpoint of a message or request, or empty if there is none
+ * @param what the trace text
+ * @param meaning a one-sentence explanation with the placeholders {at} and {peer}
  */
 public record Told(long nanos, String kind, String at, String peer, String what, String meaning) {}

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The protocols and the simulator on a page: groups on a stage, lessons about them, and
- * what tells a page of both. The classes run on the JVM as well, where most tests try them.
+ * Internal: Runs simulations and lessons for the browser lab. These classes also run on the JVM,
+ * where most of their tests run.
  *
  * <p>Starting points: {@link io.quorate.browser.Stage}, {@link io.quorate.browser.Lesson}, {@link
  * io.quorate.browser.Stages}.

@@ -138,7 +138,7 @@ class BrowserTest {
     return chromium.ask("document.querySelector('" + selector + "').textContent").asText();
   }
 
-  /** Presses a button of the deeds at a time, and waits for the story that comes of it. */
+  /** Presses an action button at the given time, and waits for the modified scenario to load. */
   private void deed(int millis, String what) throws Exception {
     chromium.ask("slider.value = " + millis + "; slider.oninput(); window.before = script.value");
     chromium.ask("document.querySelector('[data-what=\"" + what + "\"]').focus()");
@@ -151,7 +151,7 @@ class BrowserTest {
     return chromium.ask("call('check', '" + protocol + "', " + text + ")").asText();
   }
 
-  /** By the keyboard: the rule again, then another one left out by the picker. */
+  /** Uses the keyboard to re-enable the lesson's rule, and then to disable a different rule. */
   @Test
   void aRuleIsPutBackAndTheLessonHolds() throws Exception {
     chromium.show(1366, 900, false);
@@ -176,7 +176,7 @@ class BrowserTest {
     assertThat(text("without")).contains(Rule.OWN_TERM.heading());
   }
 
-  /** The first option, and on to where its question ends. */
+  /** Selects the first option and advances to the end of the question. */
   private void answer() throws Exception {
     toTheEnd();
     chromium.await("!document.getElementById('question').hidden");
@@ -187,7 +187,7 @@ class BrowserTest {
     chromium.await("document.querySelector('#verdict p') !== null");
   }
 
-  /** Wide and narrow, light and dark, by the keyboard alone. */
+  /** Completes all lessons by keyboard, alternating screen widths and color schemes. */
   @Test
   void everyLessonAsksAndAnswers() throws Exception {
     List<String> names = Files.readAllLines(WEB.resolve("lessons/list.txt"));
@@ -208,18 +208,18 @@ class BrowserTest {
         toTheEnd();
         chromium.await("document.querySelectorAll('#verdict p').length === " + asked);
         assertThat(found("#verdict p:last-child"))
-            .containsAnyOf("As you said", "It went otherwise")
+            .containsAnyOf("✓ Correct", "✕ Incorrect")
             .contains(lesson.questions().get(asked - 1).why());
         chromium.screenshot(SHOTS.resolve(name + "-" + asked + "-answered.png"));
       }
       assertThat(chromium.ask("document.documentElement.scrollWidth <= innerWidth").asBoolean())
-          .as(name + " fits the width")
+          .as(name + " has no horizontal overflow")
           .isTrue();
     }
     assertThat(chromium.errors()).isEmpty();
   }
 
-  /** As far as one may look: to the next question, or the end of its answer. */
+  /** Advances to the next question, or to the end of the current one if it has been answered. */
   private void toTheEnd() throws Exception {
     chromium.ask("document.getElementById('slider').focus()");
     chromium.key("End", "End", 35);
@@ -233,10 +233,10 @@ class BrowserTest {
     String link = chromium.ask("document.getElementById('link').click(); location.hash").asText();
     open("index.html" + link);
     chromium.ask("document.getElementById('check').click()");
-    chromium.await("document.querySelectorAll('#said p').length === 4");
+    chromium.await("document.querySelectorAll('#report p').length === 4");
     for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
       String hash = Simulation.of(Seeds.backend(protocol)).run(SimScript.parse(script)).hashText();
-      assertThat(text("said")).contains(hash);
+      assertThat(text("report")).contains(hash);
     }
   }
 
@@ -245,20 +245,20 @@ class BrowserTest {
     chromium.show(1366, 900, false);
     open("index.html#story=" + "seed%209%0Atime%201s%0Anodes%203");
     chromium.ask("document.getElementById('slider').value = 600; slider.oninput(); true");
-    chromium.ask("document.querySelector('#deeds button').click()");
+    chromium.ask("document.querySelector('#actions button').click()");
     chromium.await("document.getElementById('script').value.includes('crash leader')");
     chromium.await("document.body.dataset.state === 'ready'");
-    assertThat(text("title")).isEqualTo("Your own story");
+    assertThat(text("title")).isEqualTo("Custom scenario");
   }
 
-  /** With the keyboard: to a message by its arrow, then its button. */
+  /** Selects a message with the arrow keys and drops it with the keyboard. */
   @Test
   void oneMessageIsLostAndTheStoryHoldsIt() throws Exception {
     chromium.show(1366, 900, false);
     open("index.html#story=" + "seed%209%0Atime%201s%0Anodes%203%0Aclients%201");
     chromium.ask("document.getElementById('slider').value = 600; slider.oninput(); true");
     chromium.ask("document.activeElement.blur()");
-    for (int i = 0; i < 50 && chromium.ask("hand.hidden").asBoolean(); i++) {
+    for (int i = 0; i < 50 && chromium.ask("controls.hidden").asBoolean(); i++) {
       chromium.key("ArrowRight", "ArrowRight", 39);
     }
     chromium.ask("document.getElementById('lose').focus()");
@@ -289,7 +289,7 @@ class BrowserTest {
     assertThat(text("quorums")).contains("share a replica").doesNotContain("is lost");
     chromium.ask("document.querySelector('[name=promise]').focus()");
     chromium.key("ArrowLeft", "ArrowLeft", 37);
-    assertThat(text("quorums")).contains("n1, n2 and n3 can decide", "is lost");
+    assertThat(text("quorums")).contains("n1, n2 and n3 can commit", "is lost");
   }
 
   @Test
@@ -302,7 +302,7 @@ class BrowserTest {
     chromium.ask(
         "document.querySelector('[name=budget]').dispatchEvent(new Event('input', {bubbles:"
             + " true}))");
-    assertThat(text("chooser")).contains("Take Raft").doesNotContain("Take S3 if");
+    assertThat(text("chooser")).contains("Use Raft").doesNotContain("Use S3 if");
   }
 
   @Test
@@ -319,13 +319,14 @@ class BrowserTest {
     deed(600, "s3 store-lose-answer");
     deed(600, "write VALUE");
     chromium.ask("slider.value = 900; slider.oninput()");
-    assertThat(found(".happened")).contains("does not hear so", "you: ");
-    deed(1000, "crash WHOM");
+    assertThat(found(".happened")).contains("the response was lost", "you: ");
+    deed(1000, "crash TARGET");
     deed(4000, "read");
     toTheEnd();
 
     assertThat(found(".happened")).containsPattern("you: .*read.* = 7");
-    assertThat(found(".counters")).containsPattern("no leader for\\d{3,4} ms.*they cost\\$0\\.00");
+    assertThat(found(".counters"))
+        .containsPattern("no leader for\\d{3,4} ms.*request cost\\$0\\.00");
     assertThat(found(".root")).contains("epoch 2");
     assertThat(chromium.errors()).isEmpty();
   }
@@ -349,7 +350,7 @@ class BrowserTest {
   @Test
   void aLinkThatIsCutOffIsExplained() throws Exception {
     open("index.html#story=seed%209%0");
-    assertThat(text("title")).contains("cut off");
+    assertThat(text("title")).contains("truncated");
   }
 
   @Test
@@ -359,6 +360,6 @@ class BrowserTest {
     toTheEnd();
     assertThat(found(".happened")).doesNotContain("not counted");
     answer();
-    assertThat(found(".happened")).contains("on 2 of 3 disks, but of term 1: not counted");
+    assertThat(found(".happened")).contains("on 2 of 3 disks, but is from term 1: not counted");
   }
 }

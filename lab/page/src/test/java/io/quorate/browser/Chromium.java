@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** A real headless Chromium with one page, driven over its DevTools protocol. */
 final class Chromium implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long PATIENCE_SECONDS = 240; // the first run of a page compiles it
+  private static final long PATIENCE_SECONDS = 240; // allows for compilation on first load
 
   private final Process process;
   private final Path profile;
@@ -39,7 +39,7 @@ final class Chromium implements AutoCloseable {
   private final String session;
   private int calls;
 
-  /** Starts the one on the PATH, or that of the system property {@code chromium}. */
+  /** Starts Chromium from the PATH, or from the {@code chromium} system property if set. */
   Chromium() throws Exception {
     profile = Files.createTempDirectory("quorate-chromium");
     List<String> command =
@@ -56,7 +56,7 @@ final class Chromium implements AutoCloseable {
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + profile));
     if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // it does not start as root otherwise
+      command.add("--no-sandbox"); // required when running as root
     }
     command.add("about:blank");
     process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -81,7 +81,7 @@ final class Chromium implements AutoCloseable {
         return line.substring(line.indexOf("ws://")).trim();
       }
     }
-    throw new IOException("Chromium ended before it listened");
+    throw new IOException("Chromium exited before opening its DevTools port");
   }
 
   private final class Ear implements WebSocket.Listener {
@@ -114,7 +114,7 @@ final class Chromium implements AutoCloseable {
     while (true) {
       JsonNode next = heard.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
       if (next == null) {
-        throw new IllegalStateException("no answer to " + method);
+        throw new IllegalStateException("timed out waiting for a response to " + method);
       }
       note(next);
       if (next.path("id").asInt() == id) {
@@ -142,7 +142,7 @@ final class Chromium implements AutoCloseable {
     return send(method, parameters, session);
   }
 
-  /** Errors that the page has met so far. */
+  /** Returns the errors that the page has reported so far. */
   List<String> errors() {
     return errors;
   }
@@ -159,11 +159,11 @@ final class Chromium implements AutoCloseable {
   }
 
   void open(String address) throws Exception {
-    call("Page.navigate", Map.of("url", "about:blank")); // else only the part behind # changes
+    call("Page.navigate", Map.of("url", "about:blank")); // reload even if only the hash differs
     call("Page.navigate", Map.of("url", address));
   }
 
-  /** The value of an expression, awaited. */
+  /** Evaluates a JavaScript expression, and awaits the result if it is a promise. */
   JsonNode ask(String expression) throws Exception {
     Map<String, Object> asked =
         Map.of("expression", expression, "awaitPromise", true, "returnByValue", true);

@@ -26,8 +26,8 @@ class LessonTest {
       Path.of(System.getProperty("quorate.root"), "lab/page/src/main/web/lessons");
 
   /**
-   * The options, from 0, that the text of each lesson explains, with all rules. A change of timing
-   * can let a run make another one true, and the lesson would teach the contrary.
+   * The zero-based options that each lesson's text assumes to be correct, with all rules enabled. A
+   * timing change could make another option correct and contradict the text.
    */
   private static final Map<String, String> EXPLAINED =
       Map.ofEntries(
@@ -93,7 +93,7 @@ class LessonTest {
     assertThat(lesson.outcomes(runs)).hasToString(EXPLAINED.get(name));
   }
 
-  /** The test above has all rules: what goes wrong without, and other answers are right. */
+  /** Disabling a lesson's rule must cause a violation and change the correct answers. */
   @ParameterizedTest
   @MethodSource("namesOfThoseWithoutARule")
   void withoutItsRuleItGoesWrongAndOtherAnswersAreRight(String name) throws IOException {
@@ -107,7 +107,7 @@ class LessonTest {
             Objects.requireNonNull(lesson.without()), names().toList().indexOf(name));
 
     assertThat(without)
-        .as("right answers without the rule; null if nothing goes wrong")
+        .as("correct options with the rule disabled (null if there was no violation)")
         .isNotNull()
         .matches("\\[(\\[\\d\\](, )?)+\\]")
         .isNotEqualTo(withRule.toString());
@@ -157,19 +157,21 @@ class LessonTest {
         List.of(
             List.of("# ask at 1s: What?", "has no end"),
             List.of("# ask at 1s: What?\n# until 2s: So.", "two options"),
-            List.of("# ask at 1s: What?\n# - this", "must end with the fact"),
-            List.of("# ask at 1s: What?\n# - this [raft wins]", "\"raft wins\" is no fact"),
-            List.of("# run: zab", "\"zab\" is no protocol"),
-            List.of("# without: luck", "no rule \"luck\" to leave out"),
-            List.of("# run: raft\n# without: seal", "is a rule of s3, and this runs raft"),
-            List.of("time 600s", "stories of up to 300s"),
+            List.of("# ask at 1s: What?\n# - this", "must end with a condition"),
+            List.of(
+                "# ask at 1s: What?\n# - this [raft wins]",
+                "\"raft wins\" is not a valid condition"),
+            List.of("# run: zab", "\"zab\" is not a known protocol"),
+            List.of("# without: luck", "unknown rule \"luck\""),
+            List.of("# run: raft\n# without: seal", "is a rule of s3, but this scenario runs raft"),
+            List.of("time 600s", "scenarios of up to 300s"),
             List.of(
                 "time 1s\n"
                     + "# ask at 1s: Who?\n"
                     + "# - a [raft n1 leads]\n"
                     + "# - b [raft n2 leads]\n"
                     + "# until 2s: So.",
-                "ends after the story"),
+                "ends after the scenario"),
             List.of("nodes many", "line 1"));
     for (List<String> each : wrong) {
       assertThatThrownBy(() -> Lesson.parse(each.getFirst()))

@@ -10,21 +10,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What learners are told of a story. */
+/** Tests the events and explanations that the lab records for a scenario. */
 class RecordingTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "old-terms   | raft  | is on 2 of 3 disks, but of term 1: not counted",
+        "old-terms   | raft  | is on 2 of 3 disks, but is from term 1: not counted",
         "old-terms   | raft  | n1 would get none: its log ends in term 1",
         "old-leader  | vsr   | is on 1 of 3 disks: no majority",
         "reads       | raft  | no commit, no linearizable read",
         "majority    | vsr   | reaches 2 of 5, itself included: it cannot become the leader",
         "terms       | raft  | from n1: of term 1, it is 2",
         "bridge      | paxos | paxos no promise",
-        "lost-answer | s3    | is in the bucket, but it does not hear so",
-        "fences      | s3    | a seal has the key",
+        "lost-answer | s3    | is in the bucket, but the response was lost",
+        "fences      | s3    | the key is sealed",
       })
   void itIsSaidWhySomethingDoesNotHappen(String lesson, String protocol, String why)
       throws IOException {

@@ -17,23 +17,23 @@ import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What stories do on this JVM without their rule: in classes of their own, see RuleMutants. */
+/** Runs scenarios on the JVM with a rule disabled, using the classes from {@code RuleMutants}. */
 final class WithoutItsRule {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
   private WithoutItsRule() {}
 
-  /** The story that needs a rule. */
+  /** Returns the sample scenario that demonstrates why the rule is needed. */
   static String story(Rule rule) throws IOException {
     return Files.readString(ROOT.resolve("samples/rules/" + rule.word() + ".txt"));
   }
 
-  /** The hash of its trace, if something goes wrong in it without the rule; else null. */
+  /** Returns the trace hash of the rule's scenario without the rule, or null if the run passes. */
   static @Nullable String hash(Rule rule) {
     return text(RuleMutants.without(rule).hunt(Hash.class, rule.ordinal(), 1));
   }
 
-  /** Right answers of a lesson, if something goes wrong in it without its rule; else null. */
+  /** Returns a lesson's correct options with its rule disabled, or null if all runs pass. */
   static @Nullable String outcomes(Rule rule, int lesson) {
     return text(RuleMutants.without(rule).hunt(Outcomes.class, lesson, 1));
   }
@@ -42,12 +42,12 @@ final class WithoutItsRule {
     return seen == null ? null : seen.failure();
   }
 
-  /** By the number of the rule. */
+  /** Computes the trace hash for the rule with the given ordinal. */
   static final class Hash implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long number) {
       Rule rule = Rule.values()[(int) number];
-      Rule.leaveOut(rule); // checks ask for it, too
+      Rule.leaveOut(rule); // the invariant checks also read this flag
       try {
         SimResult result =
             Simulation.of(Seeds.backend(rule.protocols().get(0))).run(SimScript.parse(story(rule)));
@@ -58,7 +58,7 @@ final class WithoutItsRule {
     }
   }
 
-  /** By the number of the lesson. */
+  /** Computes the correct options for the lesson with the given index. */
   static final class Outcomes implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long number) {

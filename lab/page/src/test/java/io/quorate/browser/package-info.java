@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tries the stage and the lessons on the JVM, and the page in a real browser. */
+/** Tests simulations and lessons on the JVM, and the page in a real browser. */
 @NullMarked
 package io.quorate.browser;
 

@@ -8,23 +8,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller holds of a call, without threads that could wait for it: who answers runs the
- * callbacks, as with the option {@code DIRECT}, which the simulator sets.
+ * A single-threaded replacement for the client's response future. Callbacks run on the completing
+ * thread, as with the {@code DIRECT} executor that the simulator uses.
  */
 public final class Answer<T> extends CompletableFuture<T> {
   private final @Nullable Consumer<T> unclaimed;
 
-  /** A future without an answer. */
+  /** Creates an incomplete future. */
   public Answer(Executor callbacks) {
     this(callbacks, null);
   }
 
-  /** With a use for answers that come when the caller has ended the future. */
+  /** Creates a future with a handler for results that arrive after the caller has completed it. */
   public Answer(Executor callbacks, @Nullable Consumer<T> unclaimed) {
     this.unclaimed = unclaimed;
   }
 
-  /** Ends the call with its result, unless it has ended. */
+  /** Completes this future with a result, unless it is already complete. */
   public void done(T result) {
     if (!complete(result) && unclaimed != null) {
       boolean same = !isCompletedExceptionally() && result.equals(join());
@@ -34,17 +34,17 @@ public final class Answer<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Ends the call without a result, unless it has ended. */
+  /** Completes this future exceptionally, unless it is already complete. */
   public void failed(Throwable why) {
     completeExceptionally(why);
   }
 
-  /** Tells of the answer. */
+  /** Registers a callback for the result or failure. */
   public void whenLeft(BiConsumer<@Nullable T, @Nullable Throwable> told) {
     CompletableFuture<T> unused = whenComplete(told);
   }
 
-  /** Whether there is nothing to wait for. */
+  /** Returns true if this future is complete. */
   public boolean isOver() {
     return isDone();
   }

@@ -11,23 +11,23 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A ring; the compiler's own loses its place when its iterator removes. */
+/** A ring buffer deque. It replaces TeaVM's version, whose iterator breaks on removal. */
 public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<E> {
   private @Nullable Object[] ring;
   private int first;
   private int size;
 
-  /** An empty one. */
+  /** Creates an empty deque. */
   public ArrayDeque() {
     this(16);
   }
 
-  /** An empty one with room for so many. */
+  /** Creates an empty deque with the given initial capacity. */
   public ArrayDeque(int room) {
     ring = new @Nullable Object[Math.max(1, room)];
   }
 
-  /** With these elements. */
+  /** Creates a deque that contains the given elements. */
   public ArrayDeque(Collection<? extends E> elements) {
     this(elements.size() + 1);
     addAll(elements);

@@ -2,26 +2,26 @@
 
 package io.quorate.browser.parts;
 
-/** An array of numbers. */
+/** A single-threaded replacement for the JDK's {@code AtomicLongArray}. */
 public class AtomicLongArray {
   private final long[] numbers;
 
-  /** So many zeros. */
+  /** Creates an array of the given length, filled with zeros. */
   public AtomicLongArray(int length) {
     numbers = new long[length];
   }
 
-  /** The number in a place. */
+  /** Returns the element at {@code index}. */
   public final long getPlain(int index) {
     return numbers[index];
   }
 
-  /** The number in a place. */
+  /** Returns the element at {@code index}. */
   public final long getAcquire(int index) {
     return numbers[index];
   }
 
-  /** Puts a number into a place. */
+  /** Sets the element at {@code index}. */
   public final void setRelease(int index, long value) {
     numbers[index] = value;
   }

@@ -4,44 +4,44 @@ package io.quorate.browser.parts;
 
 import org.jspecify.annotations.Nullable;
 
-/** An array. */
+/** A single-threaded replacement for the JDK's {@code AtomicReferenceArray}. */
 public class AtomicReferenceArray<E> {
   private final @Nullable Object[] elements;
 
-  /** So many empty places. */
+  /** Creates an array of the given length, filled with nulls. */
   public AtomicReferenceArray(int length) {
     elements = new @Nullable Object[length];
   }
 
-  /** Number of places. */
+  /** Returns the length of the array. */
   public final int length() {
     return elements.length;
   }
 
-  /** What is in a place. */
+  /** Returns the element at {@code index}. */
   @SuppressWarnings("unchecked")
   public final @Nullable E get(int index) {
     return (E) elements[index];
   }
 
-  /** Puts something into a place. */
+  /** Sets the element at {@code index}. */
   public final void set(int index, @Nullable E element) {
     elements[index] = element;
   }
 
-  /** The same. */
+  /** Sets the element at {@code index}. */
   public final void lazySet(int index, @Nullable E element) {
     elements[index] = element;
   }
 
-  /** Puts something into a place; gives what was there. */
+  /** Sets the element at {@code index} and returns its previous value. */
   public final @Nullable E getAndSet(int index, @Nullable E element) {
     E before = get(index);
     elements[index] = element;
     return before;
   }
 
-  /** Puts something into a place if it has what is expected. */
+  /** Sets the element at {@code index} if it is currently {@code expected}. */
   public final boolean compareAndSet(int index, @Nullable E expected, @Nullable E element) {
     boolean same = elements[index] == expected;
     if (same) {

@@ -7,19 +7,22 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Bytes as a stream; the compiler's own stays where it is when it reads all or so many bytes. */
+/**
+ * An input stream over a byte array. It replaces TeaVM's version, which does not advance its
+ * position in {@code readAllBytes} and {@code readNBytes}.
+ */
 public class ByteArrayInputStream extends InputStream {
   private final byte[] bytes;
   private final int end;
   private int at;
   private int mark;
 
-  /** A stream of all bytes. */
+  /** Creates a stream over the whole array. */
   public ByteArrayInputStream(byte[] bytes) {
     this(bytes, 0, bytes.length);
   }
 
-  /** A stream of some bytes. */
+  /** Creates a stream over a range of the array. */
   public ByteArrayInputStream(byte[] bytes, int offset, int length) {
     this.bytes = bytes;
     this.at = offset;

@@ -2,9 +2,9 @@
 
 package io.quorate.browser.parts;
 
-/** Bytes in a message. */
+/** A minimal replacement for protobuf's immutable {@code ByteString}. */
 public final class ByteString {
-  /** None. */
+  /** The empty byte string. */
   public static final ByteString EMPTY = new ByteString(new byte[0]);
 
   private final byte[] bytes;
@@ -13,22 +13,22 @@ public final class ByteString {
     this.bytes = bytes;
   }
 
-  /** A copy of these. */
+  /** Copies the array into a new byte string. */
   public static ByteString copyFrom(byte[] bytes) {
     return new ByteString(bytes.clone());
   }
 
-  /** A copy of these. */
+  /** Returns a copy of the bytes. */
   public byte[] toByteArray() {
     return bytes.clone();
   }
 
-  /** How many there are. */
+  /** Returns the number of bytes. */
   public int size() {
     return bytes.length;
   }
 
-  /** Whether there are none. */
+  /** Returns true if the size is zero. */
   public boolean isEmpty() {
     return bytes.length == 0;
   }

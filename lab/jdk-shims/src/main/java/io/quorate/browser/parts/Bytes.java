@@ -2,11 +2,11 @@
 
 package io.quorate.browser.parts;
 
-/** Little-endian numbers in byte arrays, without handles of variables. */
+/** Reads and writes little-endian integers in byte arrays without using {@code VarHandle}. */
 public final class Bytes {
   private Bytes() {}
 
-  /** Reads four bytes. */
+  /** Reads a little-endian 32-bit integer. */
   public static int getInt(byte[] bytes, int offset) {
     return bytes[offset] & 0xff
         | (bytes[offset + 1] & 0xff) << 8
@@ -14,7 +14,7 @@ public final class Bytes {
         | bytes[offset + 3] << 24;
   }
 
-  /** Writes four bytes. */
+  /** Writes a little-endian 32-bit integer. */
   public static void putInt(byte[] bytes, int offset, int value) {
     bytes[offset] = (byte) value;
     bytes[offset + 1] = (byte) (value >>> 8);
@@ -22,12 +22,12 @@ public final class Bytes {
     bytes[offset + 3] = (byte) (value >>> 24);
   }
 
-  /** Reads eight bytes. */
+  /** Reads a little-endian 64-bit integer. */
   public static long getLong(byte[] bytes, int offset) {
     return getInt(bytes, offset) & 0xffffffffL | (long) getInt(bytes, offset + 4) << 32;
   }
 
-  /** Writes eight bytes. */
+  /** Writes a little-endian 64-bit integer. */
   public static void putLong(byte[] bytes, int offset, long value) {
     putInt(bytes, offset, (int) value);
     putInt(bytes, offset + 4, (int) (value >>> 32));

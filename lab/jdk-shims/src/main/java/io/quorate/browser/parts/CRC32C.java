@@ -4,7 +4,7 @@ package io.quorate.browser.parts;
 
 import java.util.zip.Checksum;
 
-/** The checksum of Castagnoli, by a table. */
+/** A table-driven implementation of the CRC-32C (Castagnoli) checksum. */
 public final class CRC32C implements Checksum {
   private static final int[] TABLE = new int[256];
 

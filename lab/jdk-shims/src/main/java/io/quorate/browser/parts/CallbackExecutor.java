@@ -4,9 +4,9 @@ package io.quorate.browser.parts;
 
 import java.util.concurrent.Executor;
 
-/** Runs each task at once: there is one thread. */
+/** An executor that runs tasks on the calling thread, because the browser has only one. */
 public final class CallbackExecutor implements Executor {
-  /** The only one: it has no state. */
+  /** The shared, stateless instance. */
   public static final CallbackExecutor INSTANCE = new CallbackExecutor();
 
   private CallbackExecutor() {}

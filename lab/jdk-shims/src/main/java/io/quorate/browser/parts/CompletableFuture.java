@@ -10,13 +10,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a call, on the one thread there is. Reactions run in the order of the JDK's: of
- * those to one stage the newest first, those to a stage that follows from it oldest first.
+ * A single-threaded replacement for the JDK's {@code CompletableFuture}. Callbacks run in the same
+ * order as in the JDK: newest first for the completed stage, and oldest first for its dependent
+ * stages.
  */
 public class CompletableFuture<T> implements Future<T> {
-  /** Something that waits for a stage; it may complete a stage of its own. */
+  /** A callback that runs when a stage completes, and may complete a dependent stage. */
   private interface Reaction {
-    /** Runs, and gives the stage that it completed; null if there is none. */
+    /** Runs the callback and returns the stage that it completed, or null if none. */
     @Nullable CompletableFuture<?> run();
   }
 
@@ -27,17 +28,17 @@ public class CompletableFuture<T> implements Future<T> {
   private @Nullable Throwable failure;
   private @Nullable Waiting top;
 
-  /** One that is not complete. */
+  /** Creates an incomplete future. */
   public CompletableFuture() {}
 
-  /** One that has this value. */
+  /** Returns a future that is already completed with the given value. */
   public static <U> CompletableFuture<U> completedFuture(@Nullable U value) {
     CompletableFuture<U> made = new CompletableFuture<>();
     made.settle(value, null);
     return made;
   }
 
-  /** One that failed. */
+  /** Returns a future that has already failed with the given exception. */
   public static <U> CompletableFuture<U> failedFuture(Throwable failure) {
     CompletableFuture<U> made = new CompletableFuture<>();
     made.settle(null, failure);
@@ -54,14 +55,14 @@ public class CompletableFuture<T> implements Future<T> {
     return true;
   }
 
-  /** Gives it this value, unless it is complete. */
+  /** Completes this future with a result, unless it is already complete. */
   public boolean complete(@Nullable T result) {
     boolean first = settle(result, null);
     react();
     return first;
   }
 
-  /** Lets it fail, unless it is complete. */
+  /** Completes this future exceptionally, unless it is already complete. */
   public boolean completeExceptionally(Throwable cause) {
     boolean first = settle(null, cause);
     react();
@@ -96,7 +97,7 @@ public class CompletableFuture<T> implements Future<T> {
         }
         from = this;
       } else if (from != this) {
-        push(next); // so that no chain of stages makes a chain of calls
+        push(next); // avoids deep recursion on long chains of stages
       } else {
         CompletableFuture<?> completed = next.run();
         from = completed == null ? this : completed;
@@ -115,12 +116,12 @@ public class CompletableFuture<T> implements Future<T> {
     }
   }
 
-  /** Failures are passed on wrapped, once. */
+  /** Wraps a failure in a {@link CompletionException}, unless it is one already. */
   private static Throwable passedOn(Throwable cause) {
     return cause instanceof CompletionException ? cause : new CompletionException(cause);
   }
 
-  /** Tells how it ended; the next stage ends in the same way. */
+  /** Runs an action on completion, and returns a stage with the same outcome. */
   public CompletableFuture<T> whenComplete(BiConsumer<@Nullable T, @Nullable Throwable> told) {
     CompletableFuture<T> next = new CompletableFuture<>();
     when(() -> {
@@ -136,7 +137,7 @@ public class CompletableFuture<T> implements Future<T> {
     return next;
   }
 
-  /** Makes something of how it ended. */
+  /** Returns a stage that applies a function to this stage's result or failure. */
   public <U> CompletableFuture<U> handle(
       BiFunction<@Nullable T, @Nullable Throwable, ? extends @Nullable U> made) {
     CompletableFuture<U> next = new CompletableFuture<>();
@@ -151,12 +152,12 @@ public class CompletableFuture<T> implements Future<T> {
     return next;
   }
 
-  /** Makes a value of its failure. */
+  /** Returns a stage that maps a failure to a fallback value. */
   public CompletableFuture<T> exceptionally(Function<Throwable, ? extends @Nullable T> made) {
     return handle((result, cause) -> cause == null ? result : made.apply(cause));
   }
 
-  /** Makes something of its value. */
+  /** Returns a stage that applies a function to this stage's result. */
   public <U> CompletableFuture<U> thenApply(Function<@Nullable T, ? extends @Nullable U> made) {
     CompletableFuture<U> next = new CompletableFuture<>();
     when(() -> {
@@ -175,7 +176,7 @@ public class CompletableFuture<T> implements Future<T> {
     return next;
   }
 
-  /** Does something with its value. */
+  /** Returns a stage that passes this stage's result to an action. */
   public CompletableFuture<Void> thenAccept(Consumer<@Nullable T> done) {
     return thenApply(result -> {
       done.accept(result);
@@ -183,12 +184,12 @@ public class CompletableFuture<T> implements Future<T> {
     });
   }
 
-  /** Does something after it. */
+  /** Returns a stage that runs an action after this stage succeeds. */
   public CompletableFuture<Void> thenRun(Runnable done) {
     return thenAccept(result -> done.run());
   }
 
-  /** Goes on with another one, which is made of its value. */
+  /** Returns a stage that completes with the future that the given function returns. */
   public <U> CompletableFuture<U> thenCompose(Function<@Nullable T, CompletableFuture<U>> goesOn) {
     CompletableFuture<U> next = new CompletableFuture<>();
     when(() -> {
@@ -224,7 +225,7 @@ public class CompletableFuture<T> implements Future<T> {
     return done;
   }
 
-  /** Whether it failed. */
+  /** Returns true if this future completed exceptionally. */
   public boolean isCompletedExceptionally() {
     return failure != null;
   }
@@ -234,10 +235,11 @@ public class CompletableFuture<T> implements Future<T> {
     return failure instanceof CancellationException;
   }
 
-  /** Its value. Nobody can wait for it: on one thread it would never come. */
+  /** Returns the result. Throws if the future is incomplete, because blocking would deadlock. */
   public @Nullable T join() {
     if (!done) {
-      throw new IllegalStateException("waits for what only this thread could do");
+      throw new IllegalStateException(
+          "cannot wait for an incomplete future: the browser runtime is single-threaded");
     }
     Throwable cause = failure;
     if (cause instanceof CancellationException cancelled) {
@@ -252,7 +254,7 @@ public class CompletableFuture<T> implements Future<T> {
     return value;
   }
 
-  /** Its value, or another one if it is not complete. */
+  /** Returns the result, or the given default if this future is incomplete. */
   public @Nullable T getNow(@Nullable T absent) {
     return done ? join() : absent;
   }

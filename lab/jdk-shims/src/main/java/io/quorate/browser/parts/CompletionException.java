@@ -4,16 +4,16 @@ package io.quorate.browser.parts;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a stage failed that depends on another one. */
+/** Wraps the failure of a stage for the stages that depend on it. */
 public class CompletionException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** For this cause. */
+  /** Creates an exception with the given cause. */
   public CompletionException(@Nullable Throwable cause) {
     super(cause);
   }
 
-  /** For this cause, told in words. */
+  /** Creates an exception with the given message and cause. */
   public CompletionException(@Nullable String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -5,11 +5,11 @@ package io.quorate.browser.parts;
 import io.quorate.api.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** No class can be loaded a second time in a browser; audits do without. */
+/** Disables class reloading in the determinism audit, because browsers do not support it. */
 public final class FreshClasses {
   private FreshClasses() {}
 
-  /** There is none. */
+  /** Always returns null, because classes cannot be reloaded. */
   public static @Nullable StateMachine another(StateMachine machine) {
     return null;
   }

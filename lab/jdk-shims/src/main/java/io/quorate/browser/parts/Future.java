@@ -2,14 +2,14 @@
 
 package io.quorate.browser.parts;
 
-/** What will become of a call. */
+/** The non-blocking subset of the JDK's {@code Future}. */
 public interface Future<T> {
-  /** Whether it has ended. */
+  /** Returns true if this future is complete. */
   boolean isDone();
 
-  /** Whether it was cancelled. */
+  /** Returns true if this future was cancelled. */
   boolean isCancelled();
 
-  /** Lets it fail as cancelled, unless it has ended. */
+  /** Cancels this future, unless it is already complete. */
   boolean cancel(boolean mayInterrupt);
 }

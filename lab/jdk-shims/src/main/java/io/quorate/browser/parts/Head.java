@@ -2,12 +2,12 @@
 
 package io.quorate.browser.parts;
 
-/** The head of a message; its classes are written by {@code src/build/Heads.java}. */
+/** The base class of the protobuf messages that {@code src/build/ProtoGenerator.java} generates. */
 public abstract class Head {
-  /** Writes all fields that are not at their defaults, by number. */
+  /** Writes all fields that have non-default values, in field number order. */
   protected abstract void write(HeadWriter out);
 
-  /** As on the wire. */
+  /** Serializes this message in the protobuf wire format. */
   public final byte[] toByteArray() {
     HeadWriter out = new HeadWriter();
     write(out);

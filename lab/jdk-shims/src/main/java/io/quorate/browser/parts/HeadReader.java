@@ -5,13 +5,13 @@ package io.quorate.browser.parts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads fields in the format of Protocol Buffers. */
+/** Reads fields in the protobuf wire format. */
 public final class HeadReader {
   private final byte[] bytes;
   private final int end;
   private int at;
 
-  /** Of a whole message. */
+  /** Creates a reader for a serialized message. */
   public HeadReader(byte[] bytes) {
     this(bytes, 0, bytes.length);
   }
@@ -22,14 +22,14 @@ public final class HeadReader {
     this.end = end;
   }
 
-  /** Number and type of the next field; 0 at the end. */
+  /** Reads the next tag (field number and wire type), or returns 0 at the end of the message. */
   public int key() throws InvalidProtocolBufferException {
     return at == end ? 0 : (int) varint();
   }
 
   private int next() throws InvalidProtocolBufferException {
     if (at == end) {
-      throw new InvalidProtocolBufferException("ends inside of a field");
+      throw new InvalidProtocolBufferException("the message is truncated in the middle of a field");
     }
     return bytes[at++];
   }
@@ -43,26 +43,26 @@ public final class HeadReader {
         return value;
       }
     }
-    throw new InvalidProtocolBufferException("a number has no end");
+    throw new InvalidProtocolBufferException("malformed varint: longer than 10 bytes");
   }
 
-  /** A number that is mostly small. */
+  /** Reads an unsigned varint. */
   public long uint64() throws InvalidProtocolBufferException {
     return varint();
   }
 
-  /** A number that is mostly near zero. */
+  /** Reads a ZigZag-encoded signed varint. */
   public long sint64() throws InvalidProtocolBufferException {
     long value = varint();
     return value >>> 1 ^ -(value & 1);
   }
 
-  /** A truth value. */
+  /** Reads a {@code bool} field. */
   public boolean bool() throws InvalidProtocolBufferException {
     return varint() != 0;
   }
 
-  /** A number of any size. */
+  /** Reads a {@code fixed64} field. */
   public long fixed64() throws InvalidProtocolBufferException {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 8) {
@@ -71,12 +71,12 @@ public final class HeadReader {
     return value;
   }
 
-  /** The same with a sign. */
+  /** Reads an {@code sfixed64} field. */
   public long sfixed64() throws InvalidProtocolBufferException {
     return fixed64();
   }
 
-  /** What has a length of its own. */
+  /** Returns a reader for the next length-delimited field. */
   public HeadReader message() throws InvalidProtocolBufferException {
     long length = varint();
     if (length < 0 || length > end - at) {
@@ -87,7 +87,7 @@ public final class HeadReader {
     return new HeadReader(bytes, from, at);
   }
 
-  /** Bytes. */
+  /** Reads a {@code bytes} field. */
   public ByteString bytes() throws InvalidProtocolBufferException {
     HeadReader block = message();
     byte[] copy = new byte[block.end - block.at];
@@ -95,12 +95,12 @@ public final class HeadReader {
     return new ByteString(copy);
   }
 
-  /** A text. */
+  /** Reads a UTF-8 {@code string} field. */
   public String string() throws InvalidProtocolBufferException {
     return new String(bytes().toByteArray(), StandardCharsets.UTF_8);
   }
 
-  /** Adds packed numbers. */
+  /** Reads a packed repeated varint field into the given list. */
   public void numbers(List<Long> into) throws InvalidProtocolBufferException {
     HeadReader packed = message();
     while (packed.at < packed.end) {
@@ -108,13 +108,13 @@ public final class HeadReader {
     }
   }
 
-  /** Passes over a field that is not known. */
+  /** Skips an unknown field. */
   public void skip(int key) throws InvalidProtocolBufferException {
     switch (key & 7) {
       case 0 -> varint();
       case 1 -> fixed64();
       case 2 -> message();
-      default -> throw new InvalidProtocolBufferException("no type of a field: " + (key & 7));
+      default -> throw new InvalidProtocolBufferException("unsupported wire type: " + (key & 7));
     }
   }
 }

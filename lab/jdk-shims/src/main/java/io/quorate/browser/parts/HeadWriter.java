@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes fields in the format of Protocol Buffers; what is at its default is left out. */
+/** Writes fields in the protobuf wire format, omitting default values. */
 public final class HeadWriter {
   private static final int VARINT = 0;
   private static final int FIXED64 = 1;
@@ -34,7 +34,7 @@ public final class HeadWriter {
     varint((long) field << 3 | type);
   }
 
-  /** A number that is mostly small. */
+  /** Writes an unsigned varint field. */
   public void uint64(int field, long value) {
     if (value != 0) {
       key(field, VARINT);
@@ -42,17 +42,17 @@ public final class HeadWriter {
     }
   }
 
-  /** A number that is mostly near zero. */
+  /** Writes a ZigZag-encoded signed varint field. */
   public void sint64(int field, long value) {
     uint64(field, value << 1 ^ value >> 63);
   }
 
-  /** A truth value. */
+  /** Writes a {@code bool} field. */
   public void bool(int field, boolean value) {
     uint64(field, value ? 1 : 0);
   }
 
-  /** A number of any size. */
+  /** Writes a {@code fixed64} field. */
   public void fixed64(int field, long value) {
     if (value != 0) {
       key(field, FIXED64);
@@ -62,7 +62,7 @@ public final class HeadWriter {
     }
   }
 
-  /** The same with a sign. */
+  /** Writes an {@code sfixed64} field. */
   public void sfixed64(int field, long value) {
     fixed64(field, value);
   }
@@ -73,33 +73,33 @@ public final class HeadWriter {
     out.write(bytes, 0, bytes.length);
   }
 
-  /** A text. */
+  /** Writes a UTF-8 {@code string} field. */
   public void string(int field, String text) {
     if (!text.isEmpty()) {
       block(field, text.getBytes(StandardCharsets.UTF_8));
     }
   }
 
-  /** Bytes. */
+  /** Writes a {@code bytes} field. */
   public void bytes(int field, ByteString bytes) {
     if (!bytes.isEmpty()) {
       block(field, bytes.toByteArray());
     }
   }
 
-  /** A message, if there is one, even if it is empty. */
+  /** Writes an embedded message unless it is null. Empty messages are written too. */
   public void message(int field, @Nullable Head head) {
     if (head != null) {
       block(field, head.toByteArray());
     }
   }
 
-  /** Messages. */
+  /** Writes a repeated message field. */
   public void messages(int field, List<? extends Head> heads) {
     heads.forEach(head -> message(field, head));
   }
 
-  /** Numbers, packed. */
+  /** Writes a packed repeated varint field. */
   public void numbers(int field, List<Long> values) {
     if (!values.isEmpty()) {
       HeadWriter packed = new HeadWriter();

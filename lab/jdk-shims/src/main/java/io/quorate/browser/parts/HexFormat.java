@@ -2,14 +2,14 @@
 
 package io.quorate.browser.parts;
 
-/** Lower-case hexadecimal digits without anything between them. */
+/** A subset of the JDK's {@code HexFormat}: lower-case digits without delimiters. */
 public final class HexFormat {
   private static final HexFormat PLAIN = new HexFormat();
   private static final String DIGITS = "0123456789abcdef";
 
   private HexFormat() {}
 
-  /** The one there is. */
+  /** Returns the shared instance. */
   public static HexFormat of() {
     return PLAIN;
   }
@@ -22,27 +22,27 @@ public final class HexFormat {
     return new String(text);
   }
 
-  /** Two digits. */
+  /** Formats a byte as two hex digits. */
   public String toHexDigits(byte value) {
     return digits(value, 2);
   }
 
-  /** Eight digits. */
+  /** Formats an int as eight hex digits. */
   public String toHexDigits(int value) {
     return digits(value, 8);
   }
 
-  /** Sixteen digits. */
+  /** Formats a long as sixteen hex digits. */
   public String toHexDigits(long value) {
     return digits(value, 16);
   }
 
-  /** Two digits a byte. */
+  /** Formats a byte array as a hex string. */
   public String formatHex(byte[] bytes) {
     return formatHex(bytes, 0, bytes.length);
   }
 
-  /** Two digits a byte. */
+  /** Formats a range of a byte array as a hex string. */
   public String formatHex(byte[] bytes, int from, int to) {
     StringBuilder text = new StringBuilder(2 * (to - from));
     for (int i = from; i < to; i++) {
@@ -51,7 +51,7 @@ public final class HexFormat {
     return text.toString();
   }
 
-  /** The bytes of so many digits. */
+  /** Parses a hex string into bytes. */
   public byte[] parseHex(CharSequence text) {
     if (text.length() % 2 != 0) {
       throw new IllegalArgumentException("odd number of digits: " + text.length());
@@ -63,7 +63,7 @@ public final class HexFormat {
     return bytes;
   }
 
-  /** The value of up to sixteen digits. */
+  /** Parses up to sixteen hex digits as a long. */
   public static long fromHexDigitsToLong(CharSequence text) {
     if (text.length() > 16) {
       throw new IllegalArgumentException("more than 16 digits: " + text);

@@ -4,11 +4,11 @@ package io.quorate.browser.parts;
 
 import java.io.IOException;
 
-/** These bytes are no message. */
+/** Thrown when the input is not a valid protobuf message. */
 public class InvalidProtocolBufferException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Says why. */
+  /** Creates an exception with the given message. */
   public InvalidProtocolBufferException(String message) {
     super(message);
   }

@@ -5,16 +5,16 @@ package io.quorate.browser.parts;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
-/** Gives loggers that say nothing: the trace tells what happens. */
+/** Provides no-op loggers, because the lab shows the simulator's trace instead of logs. */
 public final class LoggerFactory {
   private LoggerFactory() {}
 
-  /** For a class. */
+  /** Returns a no-op logger. */
   public static Logger getLogger(Class<?> owner) {
     return NOPLogger.NOP_LOGGER;
   }
 
-  /** For a name. */
+  /** Returns a no-op logger. */
   public static Logger getLogger(String name) {
     return NOPLogger.NOP_LOGGER;
   }

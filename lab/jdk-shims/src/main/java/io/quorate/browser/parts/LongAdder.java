@@ -2,28 +2,28 @@
 
 package io.quorate.browser.parts;
 
-/** A number that grows. */
+/** A single-threaded replacement for the JDK's {@code LongAdder}. */
 public class LongAdder extends Number {
   private static final long serialVersionUID = 1L;
 
   private long sum;
 
-  /** Adds to it. */
+  /** Adds the given amount to the sum. */
   public void add(long amount) {
     sum += amount;
   }
 
-  /** Adds one. */
+  /** Increments the sum by one. */
   public void increment() {
     sum++;
   }
 
-  /** Takes one away. */
+  /** Decrements the sum by one. */
   public void decrement() {
     sum--;
   }
 
-  /** The number. */
+  /** Returns the current sum. */
   public long sum() {
     return sum;
   }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/** SHA-256 and MD5. */
+/** A replacement for the JDK's {@code MessageDigest} that supports SHA-256 and MD5. */
 public abstract class MessageDigest {
   private static final int BLOCK = 64;
 
@@ -15,7 +15,7 @@ public abstract class MessageDigest {
 
   MessageDigest() {}
 
-  /** A digest by this name. */
+  /** Returns a new digest for the given algorithm. */
   public static MessageDigest getInstance(String algorithm) throws NoSuchAlgorithmException {
     return switch (algorithm) {
       case "SHA-256" -> new Sha256();
@@ -24,7 +24,7 @@ public abstract class MessageDigest {
     };
   }
 
-  /** Takes in one byte. */
+  /** Updates the digest with one byte. */
   public void update(byte value) {
     block[(int) (length++ % BLOCK)] = value;
     if (length % BLOCK == 0) {
@@ -32,12 +32,12 @@ public abstract class MessageDigest {
     }
   }
 
-  /** Takes in all bytes. */
+  /** Updates the digest with the whole array. */
   public void update(byte[] bytes) {
     update(bytes, 0, bytes.length);
   }
 
-  /** Takes in some bytes. */
+  /** Updates the digest with a range of the array. */
   public void update(byte[] bytes, int offset, int count) {
     int at = offset;
     int end = offset + count;
@@ -59,20 +59,20 @@ public abstract class MessageDigest {
     }
   }
 
-  /** Takes in what is left in a buffer. */
+  /** Updates the digest with the buffer's remaining bytes. */
   public void update(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(bytes);
     update(bytes);
   }
 
-  /** Takes in all bytes, and ends. */
+  /** Updates the digest with the array, then returns the hash. */
   public byte[] digest(byte[] bytes) {
     update(bytes);
     return digest();
   }
 
-  /** The digest; begins anew. */
+  /** Returns the hash and resets the digest. */
   public byte[] digest() {
     long bits = length * 8;
     update((byte) 0x80);
@@ -91,7 +91,7 @@ public abstract class MessageDigest {
     return digest;
   }
 
-  /** Forgets what it took in. */
+  /** Resets the digest to its initial state. */
   public void reset() {
     length = 0;
     begin();
@@ -112,7 +112,7 @@ public abstract class MessageDigest {
         | bytes[at + 3] & 0xff;
   }
 
-  /** FIPS 180-4. */
+  /** SHA-256, as specified in FIPS 180-4. */
   private static final class Sha256 extends MessageDigest {
     private static final int[] START = {
       0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19
@@ -195,7 +195,7 @@ public abstract class MessageDigest {
     }
   }
 
-  /** RFC 1321. */
+  /** MD5, as specified in RFC 1321. */
   private static final class Md5 extends MessageDigest {
     private static final int[] START = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
     private static final int[] TURNS = {7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21};
@@ -265,7 +265,7 @@ public abstract class MessageDigest {
     }
   }
 
-  /** Whether two digests are the same. */
+  /** Returns true if the two digests are equal. */
   public static boolean isEqual(byte[] one, byte[] other) {
     return Arrays.equals(one, other);
   }

@@ -14,16 +14,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Methods that classes of the compiler's library lack; see {@link MissingMethods}. */
+/** JDK methods that TeaVM lacks. {@link MissingMethods} redirects calls to this class. */
 public final class Missing {
   private Missing() {}
 
-  /** For Collections: a map to look at. */
+  /** Implements {@code Collections.unmodifiableSortedMap}. */
   public static <K, V> SortedMap<K, V> unmodifiableSortedMap(SortedMap<K, V> map) {
     return new Unmodifiable<>(map);
   }
 
-  /** For Long: a number without a sign. */
+  /** Implements {@code Long.parseUnsignedLong}. */
   public static long parseUnsignedLong(String text, int radix) {
     long value = 0;
     for (int i = 0; i < text.length(); i++) {
@@ -36,20 +36,20 @@ public final class Missing {
     return value;
   }
 
-  /** For String: what stands between line ends. */
+  /** Implements {@code String.lines}. */
   public static Stream<String> lines(String text) {
     List<String> lines = List.of(text.split("\r\n|\r|\n", -1));
     int last = lines.size() - 1;
     return lines.subList(0, lines.get(last).isEmpty() ? last : last + 1).stream();
   }
 
-  /** For String, whose patterns do not know {@code \R}: any line end. */
+  /** Implements {@code String.replaceAll} with support for {@code \R}, which TeaVM lacks. */
   public static String replaceAll(String text, String pattern, String replacement) {
     String known = pattern.replace("\\R", "(?:\r\n|[\n\f\r\u000b\u0085\u2028\u2029])");
     return Pattern.compile(known).matcher(text).replaceAll(replacement);
   }
 
-  /** For Duration. */
+  /** Implements {@code Duration.toSeconds}. */
   public static long toSeconds(Duration duration) {
     return duration.getSeconds();
   }

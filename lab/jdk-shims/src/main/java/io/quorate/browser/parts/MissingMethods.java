@@ -20,7 +20,7 @@ import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.vm.spi.TeaVMHost;
 import org.teavm.vm.spi.TeaVMPlugin;
 
-/** Calls {@link Missing} instead of methods that the compiler's library lacks. */
+/** A TeaVM plugin that redirects calls of unsupported JDK methods to {@link Missing}. */
 public final class MissingMethods implements TeaVMPlugin {
   private static final Map<String, String> OWNERS =
       Map.of(
@@ -56,7 +56,7 @@ public final class MissingMethods implements TeaVMPlugin {
         if (!itself && called.getClassName().equals(OWNERS.get(called.getName()))) {
           List<ValueType> signature = new ArrayList<>(List.of(called.getSignature()));
           Variable object = call.getInstance();
-          if (object != null) { // becomes the first argument
+          if (object != null) { // pass the receiver as the first argument
             List<Variable> arguments = new ArrayList<>(call.getArguments());
             arguments.add(0, object);
             call.setArguments(arguments.toArray(new Variable[0]));

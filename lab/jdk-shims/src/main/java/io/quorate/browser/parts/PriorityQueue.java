@@ -12,36 +12,36 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A binary heap; the compiler's own is out of order after a removal. Elements of equal rank leave
- * in the order in which they leave the JDK's.
+ * A binary heap that breaks ties in the same order as the JDK's. It replaces TeaVM's version, which
+ * violates the heap order after a removal.
  */
 public final class PriorityQueue<E> extends AbstractQueue<E> {
   private final @Nullable Comparator<? super E> order;
   private @Nullable Object[] heap;
   private int size;
 
-  /** An empty one in the natural order. */
+  /** Creates an empty queue with natural ordering. */
   public PriorityQueue() {
     this(11, null);
   }
 
-  /** An empty one with room for so many. */
+  /** Creates an empty queue with the given initial capacity. */
   public PriorityQueue(int room) {
     this(room, null);
   }
 
-  /** An empty one in this order. */
+  /** Creates an empty queue with the given comparator. */
   public PriorityQueue(Comparator<? super E> order) {
     this(11, order);
   }
 
-  /** An empty one. */
+  /** Creates an empty queue with the given initial capacity and comparator. */
   public PriorityQueue(int room, @Nullable Comparator<? super E> order) {
     this.heap = new @Nullable Object[Math.max(1, room)];
     this.order = order;
   }
 
-  /** With these elements, in the natural order. */
+  /** Creates a queue of the given elements, with natural ordering. */
   public PriorityQueue(Collection<? extends E> elements) {
     this(elements.size() + 1, null);
     addAll(elements);
@@ -171,7 +171,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     return size;
   }
 
-  /** Over what is there now. */
+  /** Returns an iterator over a snapshot of the elements. */
   @Override
   public Iterator<E> iterator() {
     @Nullable Object[] now = Arrays.copyOf(heap, size);

@@ -3,34 +3,34 @@
 package io.quorate.browser.parts;
 
 /**
- * Random numbers from a stream of 64 bits; the compiler's own draws others from the same stream.
- * The specification of the JDK's leaves open how, so this follows what it does.
+ * Derives random values from {@link #nextLong()} exactly as the JDK does. The algorithms are not
+ * specified, and TeaVM's version produces different values from the same seed.
  */
 public interface RandomGenerator {
-  /** The next 64 bits. */
+  /** Returns a random long. */
   long nextLong();
 
-  /** The next 32 bits. */
+  /** Returns a random int. */
   default int nextInt() {
     return (int) (nextLong() >>> 32);
   }
 
-  /** A truth value. */
+  /** Returns a random boolean. */
   default boolean nextBoolean() {
     return nextInt() < 0;
   }
 
-  /** A number in [0, 1). */
+  /** Returns a random value in [0, 1). */
   default float nextFloat() {
     return (nextInt() >>> 8) * 0x1.0p-24f;
   }
 
-  /** A number in [0, 1). */
+  /** Returns a random value in [0, 1). */
   default double nextDouble() {
     return (nextLong() >>> 11) * 0x1.0p-53;
   }
 
-  /** Fills an array, eight bytes at a time. */
+  /** Fills the array with random bytes, using one long per eight bytes. */
   default void nextBytes(byte[] bytes) {
     long drawn = 0;
     for (int i = 0; i < bytes.length; i++) {
@@ -39,7 +39,7 @@ public interface RandomGenerator {
     }
   }
 
-  /** A number from 0 to {@code bound - 1}. */
+  /** Returns a random value from 0 (inclusive) to {@code bound} (exclusive). */
   default int nextInt(int bound) {
     if (bound <= 0) {
       throw new IllegalArgumentException("bound must be positive");
@@ -47,7 +47,7 @@ public interface RandomGenerator {
     return below(bound);
   }
 
-  /** A number from {@code origin} to {@code bound - 1}. */
+  /** Returns a random value from {@code origin} (inclusive) to {@code bound} (exclusive). */
   default int nextInt(int origin, int bound) {
     if (origin >= bound) {
       throw new IllegalArgumentException("bound must be greater than origin");
@@ -62,7 +62,7 @@ public interface RandomGenerator {
     return drawn;
   }
 
-  /** A number from 0 to {@code bound - 1}. */
+  /** Returns a random value from 0 (inclusive) to {@code bound} (exclusive). */
   default long nextLong(long bound) {
     if (bound <= 0) {
       throw new IllegalArgumentException("bound must be positive");
@@ -70,7 +70,7 @@ public interface RandomGenerator {
     return below(bound);
   }
 
-  /** A number from {@code origin} to {@code bound - 1}. */
+  /** Returns a random value from {@code origin} (inclusive) to {@code bound} (exclusive). */
   default long nextLong(long origin, long bound) {
     if (origin >= bound) {
       throw new IllegalArgumentException("bound must be greater than origin");
@@ -85,7 +85,7 @@ public interface RandomGenerator {
     return drawn;
   }
 
-  /** Powers of two take the low bits; others draw again in the last, incomplete range. */
+  /** Masks the low bits if the bound is a power of two, and otherwise uses rejection sampling. */
   private int below(int bound) {
     int most = bound - 1;
     int drawn = nextInt();

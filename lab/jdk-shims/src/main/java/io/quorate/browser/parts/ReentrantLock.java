@@ -4,12 +4,12 @@ package io.quorate.browser.parts;
 
 import java.util.concurrent.TimeUnit;
 
-/** A lock for the page's only thread, which always gets it. */
+/** A no-op lock for the single-threaded browser runtime. */
 public class ReentrantLock {
   /** Creates a lock. */
   public ReentrantLock() {}
 
-  /** Returns true. */
+  /** Always succeeds, because no other thread can hold the lock. */
   public boolean tryLock(long timeout, TimeUnit unit) {
     return true;
   }

@@ -4,31 +4,31 @@ package io.quorate.browser.parts;
 
 import java.util.concurrent.TimeUnit;
 
-/** Permits that nobody can wait for. */
+/** A single-threaded semaphore that never blocks. */
 public class Semaphore {
   private int permits;
 
-  /** With so many permits. */
+  /** Creates a semaphore with the given number of permits. */
   public Semaphore(int permits) {
     this.permits = permits;
   }
 
-  /** Adds so many. */
+  /** Releases the given number of permits. */
   public void release(int more) {
     permits += more;
   }
 
-  /** Adds one. */
+  /** Releases one permit. */
   public void release() {
     permits++;
   }
 
-  /** Takes one if there is one. */
+  /** Acquires a permit if one is available. */
   public boolean tryAcquire() {
     return permits > 0 && permits-- > 0;
   }
 
-  /** Takes one if there is one; no other thread could release one during the timeout. */
+  /** Acquires a permit if one is available. Does not wait, since there are no other threads. */
   public boolean tryAcquire(long timeout, TimeUnit unit) {
     return tryAcquire();
   }
@@ -40,10 +40,11 @@ public class Semaphore {
     return drained;
   }
 
-  /** Takes one, which must be there. */
+  /** Acquires a permit, or throws if none is available. */
   public void acquire() {
     if (!tryAcquire()) {
-      throw new IllegalStateException("waits for what only this thread could do");
+      throw new IllegalStateException(
+          "cannot wait for a permit: the browser runtime is single-threaded");
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Entries in an array, ordered by key. Most keys here only grow, so they go to the end. */
+/** Map entries in an array sorted by key. Most keys are increasing, so most inserts append. */
 final class SortedEntries<K, V> {
   private final List<Map.Entry<K, V>> entries = new ArrayList<>();
   private final @Nullable Comparator<? super K> order;
@@ -38,7 +38,7 @@ final class SortedEntries<K, V> {
     return entries.get(index);
   }
 
-  /** The first place whose key is greater than this one, or equal if that is wanted. */
+  /** Returns the index of the first key greater than (or optionally equal to) the given key. */
   int firstFrom(K key, boolean orEqual) {
     int from = 0;
     int to = entries.size();
@@ -54,7 +54,7 @@ final class SortedEntries<K, V> {
     return from;
   }
 
-  /** The place of a key; negative if it is not there. */
+  /** Returns the index of the key, or -1 if it is absent. */
   int find(K key) {
     int at = firstFrom(key, true);
     return at < entries.size() && compare(entries.get(at).getKey(), key) == 0 ? at : -1;

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a sorted map. */
+/** A navigable view of the keys of a sorted map. */
 class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E> {
   private final NavigableMap<E, ?> map;
 

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a {@link SortedEntries} between two bounds, upwards or downwards: the whole map
- * and all its views.
+ * An ascending or descending range of {@link SortedEntries}. It implements both the full map and
+ * its views.
  */
 class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
-  /** One end; a null bound is no end. */
+  /** An endpoint of the range. A null bound means that the range is unbounded on that side. */
   record Bound<K>(K key, boolean inclusive) {}
 
   private final SortedEntries<K, V> entries;
@@ -114,12 +114,12 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
     return (one, other) -> entries.compare(other, one);
   }
 
-  /** The entry at a place if that is within the bounds, as it is now. */
+  /** Returns a copy of the entry at the index, or null if the index is outside this range. */
   private Map.@Nullable Entry<K, V> copy(int at) {
     return at < from() || at >= to() ? null : new SimpleImmutableEntry<>(entries.at(at));
   }
 
-  /** The next one above a key, or below it. */
+  /** Returns the closest entry above or below the key, or null if there is none. */
   private Map.@Nullable Entry<K, V> near(K key, boolean above, boolean inclusive) {
     if (above) {
       return copy(Math.max(from(), entries.firstFrom(key, inclusive)));

@@ -2,13 +2,13 @@
 
 package io.quorate.browser.parts;
 
-/** SplitMix64. */
+/** A SplitMix64 generator that matches the JDK's {@code SplittableRandom}. */
 public final class SplittableRandom implements RandomGenerator {
   private static final long GAMMA = 0x9e3779b97f4a7c15L;
 
   private long state;
 
-  /** The stream of this seed. */
+  /** Creates a generator with the given seed. */
   public SplittableRandom(long seed) {
     state = seed;
   }

@@ -7,15 +7,17 @@ import java.util.Set;
 import org.teavm.extension.spi.substitution.SubstitutionPolicy;
 import org.teavm.extension.spi.substitution.SubstitutionSink;
 
-/** Tells the compiler which classes have a stand-in here. */
+/** Configures TeaVM to substitute the classes in this package for the originals. */
 public final class StandIns implements SubstitutionPolicy {
   private static final String HERE = "io.quorate.browser.parts";
 
-  /** With what heads are made of, so that all of them know each other by the same names. */
+  /**
+   * The protobuf shims. Their helper classes are included so that all references map consistently.
+   */
   private static final Set<String> PROTOBUF =
       Set.of("ByteString", "Head", "HeadReader", "HeadWriter", "InvalidProtocolBufferException");
 
-  /** By package: simple names of the classes; their inner classes follow them. */
+  /** Simple names of the replaced classes, by package. Nested classes are replaced with them. */
   private static final Map<String, Set<String>> CLASSES =
       Map.ofEntries(
           Map.entry("com.google.protobuf", PROTOBUF),

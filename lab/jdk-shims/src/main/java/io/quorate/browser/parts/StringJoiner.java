@@ -2,7 +2,7 @@
 
 package io.quorate.browser.parts;
 
-/** Texts with something between them. */
+/** Joins strings with a delimiter, like the JDK's {@code StringJoiner}. */
 public final class StringJoiner {
   private final StringBuilder text = new StringBuilder();
   private final String between;
@@ -10,26 +10,26 @@ public final class StringJoiner {
   private final String after;
   private boolean some;
 
-  /** Nothing yet. */
+  /** Creates an empty joiner with the given delimiter. */
   public StringJoiner(CharSequence between) {
     this(between, "", "");
   }
 
-  /** Nothing yet, with something before and after it all. */
+  /** Creates an empty joiner with the given delimiter, prefix and suffix. */
   public StringJoiner(CharSequence between, CharSequence before, CharSequence after) {
     this.between = between.toString();
     this.before = before.toString();
     this.after = after.toString();
   }
 
-  /** Adds a text. */
+  /** Appends an element. */
   public StringJoiner add(CharSequence next) {
     text.append(some ? between : "").append(next);
     some = true;
     return this;
   }
 
-  /** Length of it all. */
+  /** Returns the length of the joined string. */
   public int length() {
     return toString().length();
   }

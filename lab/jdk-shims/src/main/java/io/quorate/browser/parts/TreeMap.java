@@ -7,25 +7,25 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A sorted map; views of the compiler's own forget their bounds when something is removed. */
+/** A sorted map. It replaces TeaVM's version, whose views ignore their bounds on removal. */
 public final class TreeMap<K, V> extends SortedRange<K, V> {
-  /** An empty one in the natural order. */
+  /** Creates an empty map with natural ordering. */
   public TreeMap() {
     this((Comparator<? super K>) null);
   }
 
-  /** An empty one in this order. */
+  /** Creates an empty map with the given comparator. */
   public TreeMap(@Nullable Comparator<? super K> order) {
     super(new SortedEntries<>(order), null, null, false);
   }
 
-  /** With these entries, in the natural order. */
+  /** Creates a copy of the given map, with natural ordering. */
   public TreeMap(Map<? extends K, ? extends V> entries) {
     this();
     putAll(entries);
   }
 
-  /** With these entries, in their order. */
+  /** Creates a copy of the given sorted map, with the same ordering. */
   public TreeMap(SortedMap<K, ? extends V> entries) {
     this(entries.comparator());
     putAll(entries);

@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** A sorted set; the compiler's own takes no notice of which ends belong to a view. */
+/** A sorted set. It replaces TeaVM's version, whose views ignore whether a bound is inclusive. */
 public final class TreeSet<E> extends SortedKeys<E> {
   private final NavigableMap<E, Boolean> map;
 
@@ -17,23 +17,23 @@ public final class TreeSet<E> extends SortedKeys<E> {
     this.map = map;
   }
 
-  /** An empty one in the natural order. */
+  /** Creates an empty set with natural ordering. */
   public TreeSet() {
     this(new TreeMap<>());
   }
 
-  /** An empty one in this order. */
+  /** Creates an empty set with the given comparator. */
   public TreeSet(@Nullable Comparator<? super E> order) {
     this(new TreeMap<>(order));
   }
 
-  /** With these elements, in the natural order. */
+  /** Creates a set of the given elements, with natural ordering. */
   public TreeSet(Collection<? extends E> elements) {
     this();
     addAll(elements);
   }
 
-  /** With these elements, in their order. */
+  /** Creates a copy of the given sorted set, with the same ordering. */
   public TreeSet(SortedSet<E> elements) {
     this(elements.comparator());
     addAll(elements);

@@ -4,23 +4,23 @@ package io.quorate.browser.parts;
 
 import org.jspecify.annotations.Nullable;
 
-/** 128 bits with the name of an identifier. */
+/** A minimal replacement for the JDK's {@code UUID}. */
 public final class UUID implements Comparable<UUID> {
   private final long high;
   private final long low;
 
-  /** Of these bits. */
+  /** Creates a UUID from its most and least significant bits. */
   public UUID(long high, long low) {
     this.high = high;
     this.low = low;
   }
 
-  /** The first 64 bits. */
+  /** Returns the most significant 64 bits. */
   public long getMostSignificantBits() {
     return high;
   }
 
-  /** The last 64 bits. */
+  /** Returns the least significant 64 bits. */
   public long getLeastSignificantBits() {
     return low;
   }

@@ -1,10 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: What stands in for classes that the compiler to WebAssembly lacks or has wrong, under
- * their own simple names; {@link io.quorate.browser.parts.StandIns} lists them. Each has what the
- * simulator uses, and does the same as the original, bit by bit where numbers are drawn. There is
- * one thread.
+ * Internal: Single-threaded replacements for classes that TeaVM lacks or implements incorrectly.
+ * {@link io.quorate.browser.parts.StandIns} lists them. Each keeps the original's simple name and
+ * implements only the methods that the simulator uses, with identical results, including random
+ * numbers.
  */
 @NullMarked
 package io.quorate.browser.parts;

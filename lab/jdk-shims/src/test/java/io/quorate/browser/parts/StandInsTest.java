@@ -64,7 +64,7 @@ class StandInsTest {
     assertThat(one).isEqualTo(two);
   }
 
-  /** Also where only the order of the heap decides which of two equals comes first. */
+  /** Elements with equal priority must be removed in the same order as in the JDK. */
   @Test
   void aHeapGivesEqualsInTheOrderOfTheJdk() {
     record Job(int rank, int number) {}
@@ -126,7 +126,7 @@ class StandInsTest {
     }
   }
 
-  /** Newest first; what hangs on a reaction runs before those that are left, oldest first. */
+  /** Callbacks run newest first. Each one's dependent stages run next, oldest first. */
   @Test
   void reactionsRunInTheOrderOfTheJdk() {
     List<String> own = new ArrayList<>();

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Compares the stand-ins with what they stand for. */
+/** Tests that the shims behave like the JDK classes that they replace. */
 @NullMarked
 package io.quorate.browser.parts;
 

@@ -7,11 +7,12 @@ import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Packs a file, which goes: the first argument becomes the second one. Browsers unpack it; its name
- * must not end in .gz, for which some servers promise to have unpacked it.
+ * Compresses a file with gzip and deletes the original. The arguments are the source and the
+ * target. The page decompresses the target itself, so its name must not end in .gz: some servers
+ * send such files with a {@code Content-Encoding} header.
  */
-final class Pack {
-  private Pack() {}
+final class GzipFile {
+  private GzipFile() {}
 
   public static void main(String[] args) throws IOException {
     Path from = Path.of(args[0]);

@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes a small class for each message of the protocols, as far as their codecs use those that
- * protoc makes: those come with descriptors, reflection and unsafe memory, which no browser has.
+ * Generates minimal protobuf message classes for the browser. The classes from protoc need
+ * descriptors, reflection and {@code Unsafe}, which TeaVM does not support.
  *
- * <p>Arguments: a folder for the classes, then for each protocol its name and its .proto file.
+ * <p>Arguments: the output directory, then the name and .proto file of each protocol.
  */
-final class Heads {
+final class ProtoGenerator {
   private static final Pattern FIELD = Pattern.compile("(repeated )?(\\w+) (\\w+) = (\\d+);");
   private static final Set<String> NUMBERS = Set.of("uint64", "sint64", "fixed64", "sfixed64");
 
@@ -64,15 +64,15 @@ final class Heads {
 
   public static void main(String[] args) throws IOException {
     for (int i = 1; i < args.length; i += 2) {
-      Path folder = Path.of(args[0], "io/quorate/browser/heads", args[i]);
-      Files.createDirectories(folder);
+      Path directory = Path.of(args[0], "io/quorate/browser/heads", args[i]);
+      Files.createDirectories(directory);
       String proto = Files.readString(Path.of(args[i + 1])).replaceAll("//.*", "");
       Matcher message =
           Pattern.compile("message (\\w+) \\{(.*?)\n?\\}\n(?=\n|$|message)", Pattern.DOTALL)
               .matcher(proto);
       while (message.find()) {
         String text = write(args[i], message.group(1), fields(message.group(2)));
-        Path file = folder.resolve(message.group(1) + ".java");
+        Path file = directory.resolve(message.group(1) + ".java");
         if (!Files.exists(file) || !Files.readString(file).equals(text)) {
           Files.writeString(file, text);
         }
@@ -223,7 +223,7 @@ final class Heads {
   }
 
   private static void builder(StringBuilder out, String name, List<Field> fields) {
-    line(out, "  /** Makes one message. */\n  public static final class Builder {");
+    line(out, "  /** Builds a message. */\n  public static final class Builder {");
     line(out, "    private final %s made = new %s();", name, name);
     line(out, "    public %s build() { return made; }", name);
     for (Field field : fields) {

@@ -1,14 +1,14 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// One message, lost or late by hand: written into the story as a line, so that a link repeats it.
+// Turns a manual message drop or delay into a scenario line, so that links reproduce it.
 
 const micros = event => Math.floor(Math.round(event.ms * 1e6) / 1000);
 
-/** Whether the story can do something to it: messages between replicas, not calls or requests. */
+/** Returns true if the event is a message between replicas, which a scenario can drop or delay. */
 export function canChange(run, event) {
   return event.kind === 'send' && run.replicas.includes(event.at) && run.replicas.includes(event.peer);
 }
 
-/** The line of a scenario that loses this message, or lets it arrive so much later. */
+/** Returns the scenario line that drops this message, or delays it by `lateMs`. */
 export function line(run, event, lateMs) {
   const from = micros(event);
   const same = run.events.filter(other => (other.kind === 'send' || other.kind === 'lost')
