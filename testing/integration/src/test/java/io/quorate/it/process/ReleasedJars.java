@@ -68,8 +68,8 @@ final class ReleasedJars {
       }
       Files.move(source, checkout);
     }
-    String failure = run(checkout, "./quorate --version >&2 || echo failed"); // builds if needed
-    assertThat(failure).as("build of " + checkout).doesNotContain("failed");
+    String failure = run(checkout, "./quorate --version"); // builds if needed
+    assertThat(failure).as("build of " + checkout).isEmpty();
     return checkout;
   }
 
