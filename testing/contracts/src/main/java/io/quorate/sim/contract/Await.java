@@ -35,6 +35,22 @@ public final class Await {
     assertThat(poll(timeout, 20_000_000, condition)).withFailMessage(failure).isTrue();
   }
 
+  /** Repeats assertions until they pass. After the timeout, throws their failure. */
+  public static void untilAsserted(Runnable assertions) {
+    if (!poll(TIMEOUT, 20_000_000, () -> passes(assertions))) {
+      assertions.run();
+    }
+  }
+
+  private static boolean passes(Runnable assertions) {
+    try {
+      assertions.run();
+      return true;
+    } catch (AssertionError e) {
+      return false;
+    }
+  }
+
   /** Returns false after the timeout or an interrupt. */
   static boolean poll(Duration timeout, long intervalNanos, BooleanSupplier condition) {
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
@@ -15,25 +17,31 @@ import java.util.stream.Stream;
  * takes the port of a replica that has not started yet or is restarting.
  */
 public final class FreePorts {
+  /** A port that was returned earlier may be unbound while its replica starts or restarts. */
+  private static final Set<Integer> RETURNED = ConcurrentHashMap.newKeySet();
+
   private FreePorts() {}
 
-  /** Returns a port that is free at this moment. */
+  /** Returns a port that is free at this moment, and that this JVM has not returned before. */
   public static int one() {
-    for (int attempt = 1; ; attempt++) {
+    IOException failure = new IOException("all ports tried were returned before");
+    for (int attempt = 0; attempt < 100; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
+      if (!RETURNED.add(port)) {
+        continue;
+      }
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (IOException e) {
-        if (attempt == 100) {
-          throw new UncheckedIOException("no free port", e);
-        }
+        failure = e;
       }
     }
+    throw new UncheckedIOException("no free port", failure);
   }
 
   /** Returns distinct free ports in ascending order. */
   public static List<Integer> some(int count) {
-    return Stream.generate(FreePorts::one).distinct().limit(count).sorted().toList();
+    return Stream.generate(FreePorts::one).limit(count).sorted().toList();
   }
 
   /** Returns a free address as {@code host:port}. */

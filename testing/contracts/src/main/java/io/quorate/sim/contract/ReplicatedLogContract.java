@@ -222,11 +222,12 @@ public abstract class ReplicatedLogContract {
   @Test
   public void aCommandForOneEpochIsAppliedUnderThatOneOnly() {
     ReplicatedLog log = group.client();
-    long epoch = group.get(log.submitIdempotent(bytes("add x 1"))).epoch();
+    // Use another counter, because a command without a session may be applied twice.
+    long epoch = group.get(log.submitIdempotent(bytes("add y 1"))).epoch();
     assertThat(failureOf(group, log.submitAs(epoch + 1000, bytes("add x 1"))))
         .isInstanceOf(NotLeader.class)
         .hasMessageContaining("epoch " + (epoch + 1000) + ", but the current epoch is");
-    int applied = 1;
+    int applied = 0;
     int unknown = 0;
     for (int i = 0; i < 40; i++) {
       if (i == 10) {

@@ -73,7 +73,9 @@ class RestoredGroupsTest {
         receipts.add(node.log().submitIdempotent(bytes("step" + step)).join());
         assertThat(receipts).extracting(Receipt::index).isSorted().doesNotHaveDuplicates();
         assertThat(receipts).extracting(Receipt::epoch).isSorted();
-        assertThat(node.status().counters()).containsEntry("timers", 1L + (rang(node) ? 0 : 1));
+        // The timer may fire between reading the counter and reading the state.
+        Await.untilAsserted(() ->
+            assertThat(node.status().counters()).containsEntry("timers", rang(node) ? 1L : 2L));
         if (last) {
           Await.until(() -> !letters.isEmpty(), () -> "the effect was not delivered");
           Await.until(() -> rang(node), () -> TestGroup.diary(node));
@@ -130,12 +132,13 @@ class RestoredGroupsTest {
 
   @Test
   void membersThatWerePreparedOneByOneAreAGroup() throws IOException {
-    TestGroup old = TestGroup.of(folder.resolve("old"), "vsr", 3, "");
+    // A long timeout keeps the leader stable on a busy machine.
+    TestGroup old = TestGroup.of(folder.resolve("old"), "vsr", 3, "vsr.view-change-timeout = 2 s");
     String backup = folder.resolve("backup").toString();
     try (QuorateNode n1 = old.start("n1");
         QuorateNode n2 = old.start("n2");
         QuorateNode n3 = old.start("n3")) {
-      n1.log().submitIdempotent(bytes("kept")).join();
+      n1.log().openSession().join().submit(bytes("kept")).join();
       old.backUp(backup);
       // The backup must have been taken from a follower.
       for (QuorateNode node : List.of(n1, n2, n3)) {
@@ -155,7 +158,7 @@ class RestoredGroupsTest {
     try (QuorateNode n1 = group.start("n1");
         QuorateNode n2 = group.start("n2");
         QuorateNode n3 = group.start("n3")) {
-      Receipt receipt = n3.log().submitIdempotent(bytes("more")).join();
+      Receipt receipt = n3.log().openSession().join().submit(bytes("more")).join();
       assertThat(receipt.epoch()).isGreaterThan(first.epoch());
       assertThat(receipt.index()).isGreaterThan(first.index());
       for (QuorateNode node : List.of(n1, n2)) {

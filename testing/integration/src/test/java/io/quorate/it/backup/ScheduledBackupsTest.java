@@ -17,7 +17,9 @@ import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -53,16 +55,8 @@ class ScheduledBackupsTest {
       Await.until(
           () -> !names(backups).contains(first),
           () -> "the oldest backup was not deleted: " + names(backups));
-      Backups.unconfigured().verify(backups.resolve(second).toString(), BackupProgress.NONE);
-      for (QuorateNode node : nodes.values()) {
-        ReplicaReport report = node.status();
-        if (report.protocol().role() == Role.LEADER) {
-          assertThat(report.counters().get("backup_age_ms")).isBetween(0L, 30_000L);
-          assertThat(report.counters()).containsEntry("backups_failed", 0L);
-        } else {
-          assertThat(report.counters()).doesNotContainKey("backup_age_ms");
-        }
-      }
+      Backups.unconfigured().verify(copyNewest(backups).toString(), BackupProgress.NONE);
+      Await.untilAsserted(() -> nodes.values().forEach(node -> assertCounters(node.status())));
 
       // The next leader continues the schedule.
       NodeId leader = leader(nodes);
@@ -70,8 +64,7 @@ class ScheduledBackupsTest {
       awaitNewer(backups, newest(backups));
 
       // A failed backup is reported in the status.
-      Files.move(backups, folder.resolve("away"));
-      Files.writeString(backups, "not a directory");
+      replaceWithFile(backups);
       Await.until(
           () ->
               nodes.values().stream()
@@ -134,10 +127,40 @@ class ScheduledBackupsTest {
             () -> detail(node, "last_backup_failed").contains("another group"),
             () -> "no backup failure reported in " + node.status());
       }
+      Await.until(
+          "the other group reports its id", () -> !detail(foreign, GroupIdentity.DETAIL).isEmpty());
       String id = detail(foreign, GroupIdentity.DETAIL);
       for (String name : names(backups)) {
         assertThat(Files.readString(backups.resolve(name), ISO_8859_1)).doesNotContain(id);
       }
+    }
+  }
+
+  private static void assertCounters(ReplicaReport report) {
+    if (report.protocol().role() == Role.LEADER) {
+      assertThat(report.counters().get("backup_age_ms")).isBetween(0L, 30_000L);
+      assertThat(report.counters()).containsEntry("backups_failed", 0L);
+    } else {
+      assertThat(report.counters()).doesNotContainKey("backup_age_ms");
+    }
+  }
+
+  /** Copies the newest backup, because the leader may delete it at any time. */
+  private Path copyNewest(Path backups) throws IOException {
+    try {
+      return Files.copy(backups.resolve(newest(backups)), folder.resolve("copy"));
+    } catch (NoSuchFileException deleted) {
+      return copyNewest(backups);
+    }
+  }
+
+  /** Replaces a directory with a file. Retries if the leader recreates the directory in between. */
+  private void replaceWithFile(Path backups) throws IOException {
+    Files.move(backups, Files.createTempDirectory(folder, "moved").resolve("backups"));
+    try {
+      Files.createFile(backups);
+    } catch (FileAlreadyExistsException recreated) {
+      replaceWithFile(backups);
     }
   }
 

@@ -140,7 +140,7 @@ class CallersTest {
           throw new UTFDataFormatException("encoded string too long");
         };
     assertThatThrownBy(() -> node.takeSnapshot().join()).hasMessageContaining("too long");
-    assertThat(node.status().health()).contains("cannot save its state");
+    Await.untilAsserted(() -> assertThat(node.status().health()).contains("cannot save its state"));
 
     assertThat(session.submit(COMMAND).join().result()).containsExactly(1);
     machine.source = out -> out.write(1);

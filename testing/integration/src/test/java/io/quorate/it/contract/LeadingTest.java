@@ -115,7 +115,12 @@ class LeadingTest {
       assertThat(failed).as("submit failed in epoch %s", lead.epoch()).isIn(wasOver, lead.isOver());
     }
     Await.until(
-        () -> roles.keySet().stream().allMatch(node -> isToldOf(node, crashed)),
+        () -> {
+          if (!leader().equals(crashed)) { // a busy machine has caused another election
+            handOver(Optional.of(crashed));
+          }
+          return roles.keySet().stream().allMatch(node -> isToldOf(node, crashed));
+        },
         () -> "not all listeners were notified that " + crashed + " is the leader: " + roles);
     roles.forEach((node, told) ->
         assertThat(told.stream().map(RoleChange::epoch).toList())

@@ -129,7 +129,8 @@ class UserTypesTest {
 
   @Test
   void aReportIsASummary() {
-    node.log().openSession().join().close(); // waits for a leader
+    node.log().openSession().join().close();
+    Await.until("the status shows a leader", () -> node.status().isServed());
     try (QuorateClient client = QuorateClient.connect(List.of(node.address()))) {
       ReplicaReport report = client.report(N1, Duration.ofSeconds(10)).join();
       ReplicaSummary there = report;

@@ -50,6 +50,8 @@ abstract class KilledReplicas extends ReplicaProcesses {
     group.process(leader).terminate();
     int code = group.process(leader).awaitExit();
     String next = group.awaitLeader(client);
+    // Read the reason now, before a busy machine can cause another election.
+    ReplicaReport report = ReplicaGroup.reports(client).get(next);
     increments.awaitMore(200);
     increments.stop();
 
@@ -61,7 +63,6 @@ abstract class KilledReplicas extends ReplicaProcesses {
     assertThat(gap).as("longest time without progress").isLessThan(gapMax);
     assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
     assertThat(Contents.valueOf(client, "d")).isEqualTo(Long.toString(increments.acknowledged()));
-    ReplicaReport report = ReplicaGroup.reports(client).get(next);
     assertThat(report).isNotNull();
     return report.protocol().roleReason();
   }

@@ -142,9 +142,8 @@ class LargeStateTest {
             .set("snapshot.keep", 1)
             .set("raft.retain-bytes", "0 B")
             .set("raft.retain-slots", 0);
-    int port = FreePorts.some(MEMBERS + 1).getFirst();
     for (int i = 1; i <= MEMBERS; i++) {
-      group.member("n" + i, "127.0.0.1:" + (port + i - 1));
+      group.member("n" + i, FreePorts.address());
     }
     NodeId last = NodeId.of("n" + MEMBERS);
     Replica first = start(group, NodeId.of("n1"));
@@ -179,7 +178,7 @@ class LargeStateTest {
       say("restarted and caught up in %d ms", millisSince(begun));
       if (MEMBERS == 1) {
         try (restarted) {
-          grow(group, restarted, "127.0.0.1:" + (port + 1));
+          grow(group, restarted, FreePorts.address());
         }
         return;
       }

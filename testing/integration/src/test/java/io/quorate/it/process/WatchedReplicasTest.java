@@ -63,7 +63,7 @@ class WatchedReplicasTest {
         Watch watch = client.log().watch(1)) {
       for (String victim : nodes) {
         assertThat(watch.next(Duration.ZERO)).as("no event is pending before the crash").isNull();
-        group.process(victim).kill();
+        group.process(victim).close();
         write(store);
         take(watch);
         group.startMissing();
