@@ -58,13 +58,13 @@ public final class PaxosBackend implements Backend {
     int needed = Math.max(accepting, Math.max(majority, members - accepting + 1));
     if (needed > members - 1) {
       throw new CannotRecover(
-          "the recovery of a lost disk needs "
+          "recovering a lost disk requires "
               + needed
-              + " healthy other replicas, and a group of "
+              + " other healthy replicas, but a group of "
               + members
               + " has "
               + (members - 1)
-              + ": restore a copy of the data directories of all members");
+              + ". Restore the data directories of all members from a copy");
     }
     return HardState.LOST.encode();
   }

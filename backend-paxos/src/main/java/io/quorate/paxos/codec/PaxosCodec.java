@@ -72,7 +72,7 @@ public final class PaxosCodec implements MessageCodec {
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof PaxosMessage paxos)) {
-      throw new IllegalArgumentException(message.name() + " is not a message of Paxos");
+      throw new IllegalArgumentException(message.name() + " is not a Paxos message");
     }
     PaxosHead.Builder head = PaxosHead.newBuilder().setBallot(paxos.ballot());
     List<byte[]> attachments = List.of();
@@ -200,14 +200,15 @@ public final class PaxosCodec implements MessageCodec {
     try {
       head = PaxosHead.parseFrom(wire.head());
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedMessage("the head is not a message of Paxos", e);
+      throw new MalformedMessage("cannot parse the Paxos message header", e);
     }
     long ballot = notNegative(head.getBallot(), "ballot");
     List<byte[]> attachments = wire.attachments();
     boolean carries =
         head.hasAccept() || head.hasFetched() || head.hasSnapshotChunk() || head.hasMended();
     if (!carries && !attachments.isEmpty()) {
-      throw new MalformedMessage("this kind of message has no attachments");
+      throw new MalformedMessage(
+          "unexpected attachments in a message of type " + head.getKindCase());
     }
     return switch (head.getKindCase()) {
       case PREPARE ->
@@ -256,7 +257,7 @@ public final class PaxosCodec implements MessageCodec {
               head.getRecollection().getNonce(),
               notNegative(head.getRecollection().getLast(), "slot") - 1);
       case KIND_NOT_SET ->
-          throw new MalformedMessage("the kind of message is unknown to this release");
+          throw new MalformedMessage("the message type is unknown to this release");
     };
   }
 
@@ -283,13 +284,13 @@ public final class PaxosCodec implements MessageCodec {
     for (VoteHead vote : head.getVotesList()) {
       if (vote.getSlot() <= before || vote.getEpoch() > vote.getIn() || vote.getIn() > ballot) {
         throw new MalformedMessage(
-            "a vote for slot "
+            "invalid vote for slot "
                 + vote.getSlot()
-                + " after "
+                + " after slot "
                 + before
-                + ", sealed in ballot "
+                + ": created in ballot "
                 + vote.getEpoch()
-                + ", accepted in "
+                + ", accepted in ballot "
                 + vote.getIn());
       }
       before = vote.getSlot();
@@ -304,7 +305,7 @@ public final class PaxosCodec implements MessageCodec {
       throws MalformedMessage {
     List<Entry> entries = entries(ballot, attachments, true);
     if (entries.isEmpty()) {
-      throw new MalformedMessage("nothing is to be accepted");
+      throw new MalformedMessage("Accept message has no entries");
     }
     return new Accept(
         ballot,
@@ -330,7 +331,7 @@ public final class PaxosCodec implements MessageCodec {
     long commit = notNegative(head.getCommit(), "slot");
     long age = notNegative(head.getQuorumAgeNanos(), "age");
     if (commit > last) {
-      throw new MalformedMessage("slot " + commit + " is decided, the last is " + last);
+      throw new MalformedMessage("commit slot " + commit + " exceeds last slot " + last);
     }
     return new Alive(
         ballot,
@@ -346,11 +347,13 @@ public final class PaxosCodec implements MessageCodec {
     SnapshotHead snapshot = head.getSnapshot();
     long sizeBytes = notNegative(snapshot.getSizeBytes(), "size");
     if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
-      throw new MalformedMessage("a part of a snapshot has one attachment, and a checksum");
+      throw new MalformedMessage(
+          "a snapshot chunk must have exactly one attachment and a SHA-256 checksum");
     }
     long offset = notNegative(head.getOffset(), "offset");
     if (offset > sizeBytes - attachments.get(0).length) {
-      throw new MalformedMessage("a part at " + offset + " reaches beyond the snapshot");
+      throw new MalformedMessage(
+          "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
     SnapshotRef ref =
         new SnapshotRef(
@@ -381,7 +384,7 @@ public final class PaxosCodec implements MessageCodec {
         throw new MalformedMessage(
             entry
                 + (before == null ? "" : " does not follow " + before + ", or")
-                + " is of a later ballot than "
+                + " is from a later ballot than "
                 + ballot);
       }
       entries.add(entry);

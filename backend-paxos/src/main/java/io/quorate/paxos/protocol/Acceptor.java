@@ -64,7 +64,10 @@ final class Acceptor {
         // The leader lacks a decided entry, so other members have lost acknowledged writes.
         out.standAside(
             Forgotten.at(
-                entry.slot(), log.epochAt(entry.slot()), from, "one of epoch " + entry.epoch()));
+                entry.slot(),
+                log.epochAt(entry.slot()),
+                from,
+                "an entry of epoch " + entry.epoch()));
         return;
       }
       if (!log.accept(message.ballot(), entry, parentEpoch, now, out)) {

@@ -69,7 +69,7 @@ final class Leader implements LeaderProtocol {
         config.timing().heartbeatInterval().toNanos(),
         config.timing().electionTimeoutMax().toNanos(),
         config.leaseNanos(),
-        0, // Alive cannot announce an idle pause.
+        0, // Paxos heartbeats cannot announce an idle pause.
         config.pipeline().batchesInFlightMax(),
         config.pipeline().uncommittedBytesMax());
   }
@@ -119,7 +119,7 @@ final class Leader implements LeaderProtocol {
   void onAccepted(Peer peer, Accepted answer, Now now, Effects out) {
     Check.that(
         answer.through() <= log.last(),
-        "%s has accepted slot %s, which nobody proposed",
+        "%s accepted slot %s, which was never proposed",
         peer.node(),
         answer.through());
     peer.accepted(answer);
@@ -157,7 +157,7 @@ final class Leader implements LeaderProtocol {
     }
     duties.commitTo(decided, out);
     if (decided >= firstSlot) {
-      heartbeats.startServing(now, out); // All that earlier leaders acknowledged is decided now.
+      heartbeats.startServing(now, out); // All earlier leaders' commits are now covered.
     }
     if (!oneGroup) {
       follow(now);
@@ -198,10 +198,10 @@ final class Leader implements LeaderProtocol {
   /** Sends heartbeats, or resigns if it cannot lead. */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
-      duties.resign("its disk does not answer, is full, or is damaged");
+      duties.resign("the disk is stalled, full or corrupt");
     }
     if (heartbeats.hasLostQuorum(now)) {
-      duties.resign("heard no quorum for too long");
+      duties.resign("no quorum responded within the election timeout");
     }
     if (duties.isHeartbeatDue(now)) {
       heartbeats.startRound(duties.scheduleHeartbeat(now), now, out);
@@ -224,7 +224,7 @@ final class Leader implements LeaderProtocol {
 
   @Override
   public void configure(Configuration next, Now now, Effects out) {
-    out.trace(new Trace.Noted("paxos members", "from now on: " + next));
+    out.trace(new Trace.Noted("paxos members", "new configuration: " + next));
     duties.onAppended(log.appendControl(EntryKind.CONFIGURATION, next.encode(), now));
     follow(now);
     sendAccept(log.last(), out);

@@ -153,7 +153,7 @@ public final class PaxosReplica implements ReplicaCore {
           loaded.entries().forEach(log::readBack);
       case Event.Loaded loaded -> supplier.onLoaded(loaded, leader != null, out);
       case Event.Applied done -> {
-        Check.that(done.slot() <= log.commit(), "applied %s, not decided", done.slot());
+        Check.that(done.slot() <= log.commit(), "applied slot %s is not decided", done.slot());
         applied = done.slot();
       }
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot());
@@ -168,11 +168,11 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.Disconnected gone -> proposer.onDisconnected(gone.peer(), now);
       case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.ObjectDone done ->
-          throw new InvariantViolation("Paxos asked nothing of an object store: " + done);
+          throw new InvariantViolation("unexpected object store response in Paxos: " + done);
     }
     repairLog(now, out);
     if (recovery.completes(out)) {
-      proposer.follow(state.leader(), "has its memory again", now, out);
+      proposer.follow(state.leader(), "recovery completed", now, out);
     }
     if (proposer.isElected()) {
       lead(now, out);
@@ -183,7 +183,7 @@ public final class PaxosReplica implements ReplicaCore {
     announceMembers(out);
     Check.that(
         (leader != null) == state.leads(),
-        "role %s does not fit: %s",
+        "leader state is inconsistent with role %s (%s)",
         state.phase(),
         state.reason());
   }
@@ -247,7 +247,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
     if (!(received.message() instanceof PaxosMessage message)) {
-      out.trace(new Trace.Ignored(from, received.message().name(), "not a message of Paxos"));
+      out.trace(new Trace.Ignored(from, received.message().name(), "not a Paxos message"));
       return;
     }
     // A leader or proposer may belong to a configuration that this replica does not know yet.
@@ -258,7 +258,7 @@ public final class PaxosReplica implements ReplicaCore {
             || message instanceof Fetch
             || message instanceof Fetched;
     if (from.equals(self) || !(news || log.deciders().widest().has(from))) {
-      out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
+      out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
     switch (message) {
@@ -284,7 +284,7 @@ public final class PaxosReplica implements ReplicaCore {
   private void onPrepare(NodeId from, Prepare question, Now now, Effects out) {
     String refusal = againstPromise(from, question, now);
     if (refusal != null) {
-      out.trace(new Trace.Noted("paxos no promise", from + " gets none: " + refusal));
+      out.trace(new Trace.Noted("paxos no promise", from + " is rejected: " + refusal));
       if (state.leader() == null && lagsFar(question)) {
         // Others may promise this ballot. This replica must lead instead, so it has to exceed it.
         proposer.hear(question.ballot());
@@ -294,7 +294,7 @@ public final class PaxosReplica implements ReplicaCore {
     }
     endLeadership(out);
     acceptor.promise(from, question);
-    proposer.follow(null, from + " asks for ballot " + question.ballot(), now, out);
+    proposer.follow(null, from + " requested ballot " + question.ballot(), now, out);
     proposer.giveWay(now);
     out.expectLeader(from);
   }
@@ -308,20 +308,20 @@ public final class PaxosReplica implements ReplicaCore {
     if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())
         && !question.insists()
         && !from.equals(state.leader())) {
-      return "a leader was heard just now";
+      return "the current leader is still active";
     }
     if (!state.isWhole()) {
-      return "the acceptor may have forgotten what it accepted";
+      return "the acceptor may have lost accepted entries";
     }
     if (lagsFar(question)) {
-      return "its log is too far behind";
+      return "the proposer's log is too far behind";
     }
     if (proposer.prefersItself(from, question, now)) {
-      return "the acceptor asks, too, and comes first";
+      return "the acceptor is also proposing and has priority";
     }
     return acceptor.isFree(from, question.ballot())
         ? null
-        : "ballot " + log.promised() + " is promised already";
+        : "ballot " + log.promised() + " is already promised";
   }
 
   /** Handles a rejection. A preempted leader steps down and retries with a higher ballot. */
@@ -341,7 +341,7 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     Peer peer = leading == null ? null : leading.peers().find(from);
     if (question.ballot() != log.promised()) {
-      out.trace(new Trace.Ignored(from, question.name(), "of ballot " + question.ballot()));
+      out.trace(new Trace.Ignored(from, question.name(), "unexpected ballot " + question.ballot()));
     } else if (leading != null && peer != null) {
       peer.heard(now);
       if (!leading.peers().isPaused(peer)) {
@@ -362,7 +362,7 @@ public final class PaxosReplica implements ReplicaCore {
       endLeadership(out);
       log.promise(message.ballot(), from);
     }
-    Check.that(leader == null, "%s leads a ballot that is led by %s", from, self);
+    Check.that(leader == null, "%s and %s both lead the same ballot", from, self);
     proposer.hearLeader(from, now, out);
     switch (message) {
       case Accept accept -> {
@@ -388,7 +388,7 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     Peer peer = leading == null ? null : leading.peers().find(from);
     if (leading == null || peer == null || message.ballot() != log.promised()) {
-      out.trace(new Trace.Ignored(from, message.name(), "not to the leader of this ballot"));
+      out.trace(new Trace.Ignored(from, message.name(), "not the leader of this ballot"));
       return;
     }
     peer.heard(now);

@@ -187,7 +187,7 @@ final class Proposer {
   /** Records a message from the current ballot's leader and resets the election timer. */
   void hearLeader(NodeId from, Now now, Effects out) {
     if (!from.equals(state.leader()) || state.role() == Role.CANDIDATE) {
-      follow(from, "heard the leader of ballot " + log.promised(), now, out);
+      follow(from, "discovered the leader of ballot " + log.promised(), now, out);
       followsSinceNanos = now.monotonicNanos();
     }
     if (heardBallot == log.promised()) {
@@ -251,20 +251,20 @@ final class Proposer {
     if (mayBid(diskStalled, out)) {
       bid(false, now, out);
     } else if (state.leader() != null || open != null) {
-      follow(null, "heard no leader for too long", now, out);
+      follow(null, "election timeout expired", now, out);
     }
   }
 
   private boolean mayBid(boolean diskStalled, Effects out) {
     String why = null;
     if (!state.isWhole()) {
-      why = "it has forgotten what it told the others";
+      why = "this replica may have lost promises or accepted entries";
     } else if (log.membersUnread()) {
-      why = "an entry of its log that names the voters is damaged";
+      why = "a configuration entry in the log is corrupt";
     } else if (diskStalled) {
-      why = "its disk does not answer";
+      why = "the disk is stalled";
     } else if (!log.configurations().current().isVoter(state.self())) {
-      why = "it is not a voter";
+      why = "this replica is not a voter";
     }
     if (why != null) {
       out.trace(new Trace.Noted("paxos no proposal", why));
@@ -279,9 +279,12 @@ final class Proposer {
    */
   void onTakeOver(NodeId from, boolean diskStalled, Now now, Effects out) {
     if (config.leases().reads() && highest > log.promised()) {
-      out.trace(new Trace.Noted("paxos transfer", "somebody has promised ballot " + highest));
+      out.trace(
+          new Trace.Noted(
+              "paxos transfer", "ignored: another acceptor has promised ballot " + highest));
     } else if (mayBid(diskStalled, out)) {
-      out.trace(new Trace.Noted("paxos transfer", from + " hands leadership over"));
+      out.trace(
+          new Trace.Noted("paxos transfer", from + " is transferring leadership to this replica"));
       restartTimer(now);
       bid(true, now, out);
     }
@@ -305,7 +308,7 @@ final class Proposer {
         Role.CANDIDATE,
         null,
         log.promised(),
-        insists ? "leadership was handed over" : "heard no leader for too long",
+        insists ? "leadership transfer" : "election timeout expired",
         out);
     askAgainNanos = now.monotonicNanos() + heartbeatNanos;
     choose(next, now, out);
@@ -349,11 +352,12 @@ final class Proposer {
   void onPromise(NodeId from, Promise promise, Now now, Effects out) {
     Bid open = bid;
     if (open == null || open.taken || promise.ballot() != open.ballot) {
-      out.trace(new Trace.Ignored(from, promise.name(), "no such ballot is asked for"));
+      out.trace(
+          new Trace.Ignored(from, promise.name(), "phase 1 is not in progress for this ballot"));
       return;
     }
     if (promise.attempt() != open.attempt && promise.attempt() != PaxosMessage.NO_ATTEMPT) {
-      out.trace(new Trace.Ignored(from, promise.name(), "it answers an earlier attempt"));
+      out.trace(new Trace.Ignored(from, promise.name(), "reply to an earlier attempt"));
       return;
     }
     // The first promise stays: a Fetched in flight was read under its commit slot, or a later one.
@@ -369,7 +373,8 @@ final class Proposer {
   void onFetched(NodeId from, Fetched answer, Now now, Effects out) {
     Bid open = bid;
     if (open == null || open.taken || answer.ballot() != open.ballot) {
-      out.trace(new Trace.Ignored(from, answer.name(), "no such ballot is asked for"));
+      out.trace(
+          new Trace.Ignored(from, answer.name(), "phase 1 is not in progress for this ballot"));
       return;
     }
     long before = log.commit();
@@ -425,14 +430,14 @@ final class Proposer {
         out.send(new Outgoing(holder, new Fetch(open.ballot, slot, latest.lastKey())));
         return;
       } else if (mayBeDecided(open, vote)) {
-        out.trace(new Trace.Noted("paxos damage", "nobody has slot " + slot + " whole, so far"));
+        out.trace(new Trace.Noted("paxos damage", "no intact copy of slot " + slot + " found yet"));
         return;
       } else {
         break; // a no-op takes its place
       }
     }
     if (!membersAfter(kept, values).isVoter(state.self())) {
-      follow(null, "has learned that it is not a voter any more", now, out);
+      follow(null, "no longer a voter", now, out);
     } else if (knowsAllVoters(open, values)) {
       take(open, latest, values, now, out);
     } else {
@@ -615,7 +620,7 @@ final class Proposer {
       }
       if (!log.propose(slot, value, now, out)) {
         loadPredecessor(slot, out);
-        follow(null, "does not know what stands before slot " + slot, now, out);
+        follow(null, "must first load the entry before slot " + slot, now, out);
         return;
       }
     }
@@ -650,7 +655,6 @@ final class Proposer {
     attempts = 0;
     bid = null;
     askAgainNanos = Long.MAX_VALUE;
-    state.become(
-        Role.LEADER, state.self(), log.promised(), "a quorum has promised its ballot", out);
+    state.become(Role.LEADER, state.self(), log.promised(), "received promises from a quorum", out);
   }
 }

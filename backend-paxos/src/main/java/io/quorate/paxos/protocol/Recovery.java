@@ -35,7 +35,7 @@ final class Recovery {
   /** Members that have answered at least once. */
   private final TreeSet<NodeId> answered = new TreeSet<>();
 
-  /** Members that have answered a Recall sent after the last addition to {@code answered}. */
+  /** Members that have answered a request sent after the last addition to {@code answered}. */
   private final TreeSet<NodeId> confirmed = new TreeSet<>();
 
   private long askAtNanos = Long.MIN_VALUE;
@@ -94,9 +94,9 @@ final class Recovery {
 
   /** Handles a reply to a recovery request. */
   void onRecollection(NodeId from, Recollection answer, Effects out) {
-    long round = answer.nonce() - nonce; // how many had answered when the Recall was sent
+    long round = answer.nonce() - nonce; // replies received when the request was sent
     if (state.isWhole() || round < 0 || round > answered.size()) {
-      out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked"));
+      out.trace(new Trace.Ignored(from, answer.name(), "no matching request"));
       return;
     }
     if (answered.add(from)) {
@@ -125,7 +125,7 @@ final class Recovery {
     }
     log.remember(Memory.WHOLE);
     state.whole(true);
-    out.trace(new Trace.Noted("paxos repair", "has the leader's log up to slot " + goal));
+    out.trace(new Trace.Noted("paxos repair", "recovered the leader's log up to slot " + goal));
     return true;
   }
 
@@ -133,10 +133,9 @@ final class Recovery {
   String reason() {
     String lost =
         isMute()
-            ? "it may have lost promises: it promises nothing until all others have told which"
-                + " ballots they know, and a leader has sent its log; silent so far: "
-            : "its disk has lost entries that it had accepted: it promises nothing until a leader"
-                + " has sent its log";
+            ? "promises may have been lost; cannot promise until all peers report their ballots and"
+                + " a leader sends its log; waiting for: "
+            : "accepted entries were lost; cannot promise until a leader sends its log";
     return isMute()
         ? lost + String.join(", ", silent().stream().map(NodeId::value).toList())
         : lost;

@@ -154,7 +154,7 @@ final class Supplier {
       out.send(
           new Outgoing(asked.by, new Mended(asked.ballot, log.base().slot(), loaded.entries())));
     } else if (asked == null || asked.ballot != log.promised()) {
-      out.trace(new Trace.Noted("paxos fetch", "nobody needs load " + loaded.loadId()));
+      out.trace(new Trace.Noted("paxos fetch", "ignoring obsolete log read " + loaded.loadId()));
     } else if (leads) {
       propose(asked.by, loaded.entries(), out);
     } else {
@@ -173,7 +173,7 @@ final class Supplier {
   private void sendSnapshot(Peer peer, Now now, Effects out) {
     SnapshotRef newest = log.snapshot();
     if (newest != null) {
-      out.trace(new Trace.Noted("paxos snapshot", peer.node() + " is sent " + newest));
+      out.trace(new Trace.Noted("paxos snapshot", peer.node() + " will receive " + newest));
       peer.startSnapshot(newest, config.snapshots().chunkBytes(), now, out);
     }
   }

@@ -77,7 +77,7 @@ public final class BallotRules implements ProtocolInvariant {
               proposed.putIfAbsent(new Place(accept.ballot(), entry.slot()), entry.hash());
           Check.that(
               before == null || before.equals(entry.hash()),
-              "ballot %s has two values for a slot, one is %s",
+              "ballot %s proposed two values for one slot; the second is %s",
               accept.ballot(),
               entry);
         }
@@ -121,7 +121,10 @@ public final class BallotRules implements ProtocolInvariant {
       whole |= through.getOrDefault(voter, 0L) >= change.slot();
     }
     Check.that(
-        whole || !helped, "of the voters of %s only %s has the log before it", change, leader);
+        whole || !helped,
+        "%s was committed, but only voter %s has all earlier entries",
+        change,
+        leader);
   }
 
   @Override
@@ -131,7 +134,7 @@ public final class BallotRules implements ProtocolInvariant {
         + state.promised()
         + (state.to() == null ? "" : ", promised to " + state.to())
         + (state.ahead().isEmpty() ? "" : ", " + state.ahead().size() + " accepted beyond a gap")
-        + (state.memory().isWhole() ? "" : ", memory incomplete");
+        + (state.memory().isWhole() ? "" : ", recovering");
   }
 
   /**
@@ -153,7 +156,10 @@ public final class BallotRules implements ProtocolInvariant {
                   || promise.votes().stream()
                       .anyMatch(vote -> vote.slot() == slot && names(vote, entry, ballot));
           Check.that(
-              !helped || told, "%s helped to decide %s, and does not say so", from, "" + entry);
+              !helped || told,
+              "%s voted for the decided entry %s but omitted the vote from its promise",
+              from,
+              "" + entry);
         });
   }
 
@@ -187,9 +193,9 @@ public final class BallotRules implements ProtocolInvariant {
     if (durable.promised() < ballot) {
       throw new InvariantViolation(
           node
-              + " speaks in ballot "
+              + " sent a message in ballot "
               + ballot
-              + ", but would forget it: it remembers "
+              + " before persisting it; the durable ballot is "
               + durable.promised());
     }
   }

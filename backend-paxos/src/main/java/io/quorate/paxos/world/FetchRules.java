@@ -73,11 +73,11 @@ final class FetchRules implements ProtocolInvariant {
     boolean continuesInOwnLog = firstInStep <= known && promisedCommits.contains(committedInStep);
     if (committedInStep > known && !continuesInOwnLog) {
       throw new InvariantViolation(
-          "undecided votes taken as decided: "
+          "undecided votes were committed: "
               + last.proposer()
-              + " commits slot "
+              + " committed slot "
               + committedInStep
-              + " from entries of "
+              + " using entries from "
               + last.acceptor()
               + ", which has committed only up to slot "
               + known);

@@ -96,7 +96,7 @@ final class PromiseRules implements ProtocolInvariant {
     promises.forEach(given -> (forgotten.contains(given) ? broken : kept).add(given.acceptor()));
     if (!broken.isEmpty() && kept.size() < promisesMin) {
       throw new InvariantViolation(
-          "a forgotten promise was counted: "
+          "a lost promise was counted: "
               + bid.proposer()
               + " leads ballot "
               + bid.ballot()

@@ -34,7 +34,7 @@ import io.quorate.sim.contract.CodecContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages as bytes: there and back, and as earlier releases wrote them. */
+/** Tests message round trips and compatibility with the encoding of earlier releases. */
 final class PaxosCodecTest implements CodecContract<PaxosMessage> {
   private final PaxosCodec codec = new PaxosCodec();
 
@@ -87,7 +87,7 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
     };
   }
 
-  /** A damaged entry, a hole, and an entry of a later ballot than the message's are refused. */
+  /** Decoding rejects a corrupt entry, a gap, and an entry from a later ballot than the message. */
   @Test
   void entriesAreChecked() {
     byte[] damaged = entries().get(1).frame().clone();
@@ -98,15 +98,16 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
         whole.head(),
         List.of(whole.attachments().get(1), whole.attachments().get(0)),
         "does not follow");
-    assertRefused(whole.head(), List.of(), "nothing is to be accepted");
+    assertRefused(whole.head(), List.of(), "has no entries");
     assertRefused(new Accept(2, 2, 0, entries()), "later ballot");
   }
 
   @Test
   void impossibleNumbersAreRefused() {
-    assertRefused(new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true))), "a vote for slot 3");
-    assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true))), "accepted in 5");
-    assertRefused(new Alive(4, 3, 5, 1, 0, 0), "slot 5 is decided");
+    assertRefused(
+        new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true))), "invalid vote for slot 3");
+    assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true))), "accepted in ballot 5");
+    assertRefused(new Alive(4, 3, 5, 1, 0, 0), "commit slot 5 exceeds");
     assertRefused(new SnapshotChunk(4, snapshot(), 30, bytes(16)), "beyond");
     assertRefused(codec.encode(new TakeOver(1)).head(), List.of(new byte[1]), "attachments");
   }

@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Explains each step of each replica of one group by actions of the specification. */
+/** Maps each step of a simulated replica to actions of the specification. */
 final class PaxosExplainer extends LogExplainer<Specification> {
   private final Map<NodeId, HardState> hardStates = new HashMap<>();
 
@@ -112,7 +112,7 @@ final class PaxosExplainer extends LogExplainer<Specification> {
     }
   }
 
-  /** What an acceptor has accepted behind {@code commit}: in its log, and ahead of that. */
+  /** Returns an acceptor's votes after {@code commit}, including those buffered after a gap. */
   private SortedMap<Long, Cast> accepted(HardState state, Chain log, long commit) {
     TreeMap<Long, Cast> accepted = new TreeMap<>();
     for (Chain entry = log; entry != null && entry.slot() > commit; entry = entry.before()) {

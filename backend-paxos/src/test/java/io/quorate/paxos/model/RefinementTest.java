@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever simulated replicas do is a step that the specification of Paxos allows. */
+/** Checks that the Paxos specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
   private static final String PROTOCOL = "io.quorate.paxos.protocol.";
 
@@ -54,7 +54,7 @@ final class RefinementTest extends RefinementSuite {
   @Tag("full")
   void anAcceptanceToldBeforeTheSyncIsNotExplained() {
     assertNotExplained(
-        SourceMutant.named("tell before the sync what is accepted")
+        SourceMutant.named("send Accepted before fsync")
             .replace(
                 PROTOCOL + "Acceptor",
                 "log.release(new Outgoing(from, accepted(message.ballot(), 0)));",
@@ -72,14 +72,14 @@ final class RefinementTest extends RefinementSuite {
   static Stream<Arguments> aBrokenRuleIsNotExplained() {
     return Stream.of(
         arguments(
-            SourceMutant.named("propose what was accepted first")
+            SourceMutant.named("propose the value from the lowest ballot")
                 .replace(
                     PROTOCOL + "Proposer",
                     "one.in() >= other.in() ? one : other",
                     "one.in() <= other.in() ? one : other"),
             "to Take"),
         arguments(
-            SourceMutant.named("count what the own disk lacks")
+            SourceMutant.named("count the leader's entries before they are durable")
                 .replace(
                     "io.quorate.core.quorum.Followers",
                     "node.equals(self) ? log.durable() : 0",

@@ -20,15 +20,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code docs/protocol/models/Paxos.tla}: its variables, and its actions as methods. An action that
- * is not allowed is thrown as a violation.
+ * A Java version of {@code docs/protocol/models/Paxos.tla}, with one method per action. An action
+ * throws {@link InvariantViolation} if its precondition does not hold.
  */
 final class Specification {
 
-  /** An entry, as the log that ends with it, and the ballot in which it was accepted last. */
+  /** An entry, identified by the log that ends with it, and the latest ballot that accepted it. */
   record Cast(long in, Chain entry) {}
 
-  /** One replica. Slots up to {@code commit} are decided, and need no votes any more. */
+  /** The state of one replica. Slots up to {@code commit} are decided and need no votes. */
   static final class Replica {
     long promised;
     @Nullable NodeId to;
@@ -45,7 +45,7 @@ final class Specification {
 
   private record Ballot(long number, NodeId proposer) {}
 
-  /** What a leader has heard of one acceptor. */
+  /** The acknowledgements that a leader has received from one acceptor. */
   private static final class Acks {
     private long through;
     private final Set<Long> beyond = new TreeSet<>();
@@ -81,7 +81,7 @@ final class Specification {
 
   // ---- phase 1
 
-  /** A Prepare leaves. A new attempt counts none of the promises for earlier ones. */
+  /** Records a sent Prepare. A new attempt discards the promises for earlier attempts. */
   void prepare(NodeId proposer, Prepare question) {
     if (replica(proposer).attempt != question.attempt()) {
       replica(proposer).attempt = question.attempt();
@@ -89,7 +89,7 @@ final class Specification {
     }
   }
 
-  /** A Promise arrives: the proposer counts each acceptor's first one for its current attempt. */
+  /** Records a received Promise. Only each acceptor's first promise for this attempt counts. */
   void hearPromise(NodeId proposer, NodeId from, Promise promise) {
     if (promise.attempt() == replica(proposer).attempt) {
       promises
@@ -98,7 +98,7 @@ final class Specification {
     }
   }
 
-  /** An acceptor promises a ballot to another replica. */
+  /** Records an acceptor's promise to another replica. */
   void promise(NodeId node, long ballot, @Nullable NodeId to) {
     Replica self = replica(node);
     NodeId before = self.to;
@@ -107,13 +107,17 @@ final class Specification {
             || before == null
             || before.equals(to)
             || (to != null && to.equals(leaders.get(ballot)));
-    allow(free && ballot >= self.promised, node, "Promise", ballot + ", it is of " + before);
+    allow(
+        free && ballot >= self.promised,
+        node,
+        "Promise",
+        ballot + ", already promised to " + before);
     self.promised = ballot;
     self.to = to;
     self.leads = false;
   }
 
-  /** A proposer promises itself its ballot, and accepts what it will propose. */
+  /** Records that a proposer promises its own ballot and accepts the values it will propose. */
   void take(NodeId node, long ballot, Chain log, long commit) {
     Replica self = replica(node);
     Map<NodeId, Promise> given = promises.getOrDefault(new Ballot(ballot, node), Map.of());
@@ -127,7 +131,7 @@ final class Specification {
           entry.epoch() == ballot
               ? latest == null || !before(latest.entry).equals(before(entry))
               : latest != null && latest.entry.equals(entry);
-      allow(fits, node, "Take", entry + ", accepted was " + latest);
+      allow(fits, node, "Take", entry + ", but the latest vote is " + latest);
     }
     self.promised = ballot;
     self.to = node;
@@ -149,15 +153,20 @@ final class Specification {
   private Chain named(long slot, long epoch) {
     Chain entry = proposals.getOrDefault(epoch, empty).upTo(slot);
     if (entry.slot() != slot || entry.epoch() != epoch) {
-      throw new InvariantViolation("nobody proposed slot " + slot + " in ballot " + epoch);
+      throw new InvariantViolation(
+          "no value was proposed for slot " + slot + " in ballot " + epoch);
     }
     return entry;
   }
 
-  /** What it has taken is durable. */
+  /** Makes the proposer the leader once its selected values are durable. */
   void lead(NodeId node) {
     Replica self = replica(node);
-    allow(node.equals(self.to), node, "lead", "ballot " + self.promised + " is of " + self.to);
+    allow(
+        node.equals(self.to),
+        node,
+        "lead",
+        "ballot " + self.promised + " is promised to " + self.to);
     NodeId other = leaders.putIfAbsent(self.promised, node);
     allow(other == null, node, "lead", "ballot " + self.promised + " was led by " + other);
     self.leads = true;
@@ -169,7 +178,7 @@ final class Specification {
 
   // ---- phase 2
 
-  /** A leader proposes entries of its own ballot behind the last; others may have them at once. */
+  /** Appends the leader's new entries. Other replicas may receive them before they are durable. */
   void onSubmitted(NodeId node, Chain longer) {
     Replica self = replica(node);
     allow(self.leads && self.log.begins(longer), node, "OnSubmitted", longer);
@@ -180,8 +189,8 @@ final class Specification {
   }
 
   /**
-   * What is accepted now. Whatever is not as it was, the leader of the ballot has proposed; and
-   * what is gone did not go with that.
+   * Updates an acceptor's votes. Each new vote must be for a value that the ballot's leader
+   * proposed, and a vote may be dropped only if it conflicts with the new log.
    */
   void accept(NodeId node, Chain log, SortedMap<Long, Cast> accepted, long commit) {
     Replica self = replica(node);
@@ -190,7 +199,7 @@ final class Specification {
       Cast before = self.accepted.get(slot);
       boolean same = before != null && before.in == cast.in && before.entry.equals(cast.entry);
       boolean isProposed = cast.in == self.promised && cast.entry.begins(proposed);
-      // An entry that waited beyond a gap takes the entries before it into its ballot.
+      // Linking a buffered entry also accepts all earlier entries in its ballot.
       boolean isImplied =
           self.accepted.tailMap(slot + 1).values().stream()
               .anyMatch(later -> later.in == cast.in && cast.entry.begins(later.entry));
@@ -203,12 +212,12 @@ final class Specification {
                 accepted.containsKey(slot) || !log.begins(cast.entry),
                 node,
                 "forget",
-                cast + ", which goes with its " + log));
+                cast + ", which extends its " + log));
     self.log = log;
     self.accepted = accepted;
   }
 
-  /** What a Promise says when it leaves. */
+  /** Checks that an outgoing Promise reports the acceptor's ballot and votes. */
   void tell(NodeId node, Promise promise) {
     Replica self = replica(node);
     List<Vote> votes = new ArrayList<>();
@@ -216,12 +225,10 @@ final class Specification {
         .tailMap(promise.commit() + 1)
         .forEach((slot, cast) -> votes.add(new Vote(slot, cast.in, cast.entry.epoch(), true)));
     allow(promise.ballot() == self.promised, node, "promise", promise + " after " + self.promised);
-    allow(votes.equals(promise.votes()), node, "promise", promise + ", it has accepted " + votes);
+    allow(votes.equals(promise.votes()), node, "promise", promise + ", but its votes are " + votes);
   }
 
-  /**
-   * What an Accepted says when it leaves; {@code durable} is the log that is on the disk by then.
-   */
+  /** Checks an outgoing Accepted against {@code durable}, the log on disk when it is sent. */
   void acknowledge(NodeId node, Accepted said, Chain durable) {
     Replica self = replica(node);
     Chain proposed = proposals.getOrDefault(said.ballot(), empty);
@@ -233,10 +240,10 @@ final class Specification {
       Cast cast = self.accepted.get(slot);
       has &= cast != null && cast.in == said.ballot();
     }
-    allow(has, node, "acknowledge", said + ", its disk has the " + durable);
+    allow(has, node, "acknowledge", said + ", but only this is durable: " + durable);
   }
 
-  /** An Accepted arrives: the leader counts it from now on. */
+  /** Records an Accepted message that the leader has received. */
   void hearAccepted(NodeId leader, NodeId from, Accepted answer) {
     Acks heard =
         acks.computeIfAbsent(new Ballot(answer.ballot(), leader), ballot -> new HashMap<>())
@@ -245,7 +252,7 @@ final class Specification {
     heard.beyond.addAll(answer.beyond());
   }
 
-  /** A leader counts, slot by slot. */
+  /** Advances the leader's commit slot, checking that each slot has a quorum. */
   void count(NodeId node, long slot, Chain durable) {
     Replica self = replica(node);
     Map<NodeId, Acks> heard = acks.getOrDefault(new Ballot(self.promised, node), Map.of());
@@ -258,23 +265,27 @@ final class Specification {
                   voter.equals(node)
                       ? durable.slot() >= wanted
                       : heard.containsKey(voter) && heard.get(voter).has(wanted));
-      allow(enough, node, "Count", "slot " + each + ", heard were " + heard.keySet());
+      allow(enough, node, "Count", "slot " + each + ", acknowledged by " + heard.keySet());
     }
     Chain reached = self.log.upTo(slot);
     if (slot > decided.slot()) {
-      allow(decided.begins(reached), node, "Count", "something else was decided");
+      allow(decided.begins(reached), node, "Count", "conflicts with the committed log");
       decided = reached;
     }
     self.commit = slot;
   }
 
-  /** Whatever anybody else calls decided was decided by a leader. */
+  /** Advances a learner's commit slot, checking that a leader has decided that prefix. */
   void learn(NodeId node, Chain reached) {
-    allow(reached.begins(decided), node, "learn", reached + ", decided is the " + decided);
+    allow(
+        reached.begins(decided),
+        node,
+        "learn",
+        reached + ", which is not a prefix of the decided " + decided);
     replica(node).commit = reached.slot();
   }
 
-  /** What was durable is what is left. */
+  /** Resets a replica to its durable state. */
   void restart(
       NodeId node, long promised, @Nullable NodeId to, Chain log, SortedMap<Long, Cast> accepted) {
     Replica self = replica(node);

@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Random histories of disasters find each mistake in a recovery. */
+/** Checks that random disaster scenarios detect each injected recovery bug. */
 @Tag("full")
 final class DisasterMutantsTest implements MutantSuite {
 

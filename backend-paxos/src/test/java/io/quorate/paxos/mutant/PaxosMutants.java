@@ -6,7 +6,7 @@ import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 
-/** Rules without which Paxos is wrong; each is broken by itself. */
+/** Mutants that each break one rule of Paxos. */
 final class PaxosMutants {
   private static final String PROTOCOL = "io.quorate.paxos.protocol.";
   private static final String LOG = PROTOCOL + "log.PaxosLog";
@@ -20,7 +20,7 @@ final class PaxosMutants {
     return SourceMutant.named(rule).replace(type, before, after);
   }
 
-  /** An acceptor takes a value of a ballot that it has promised away. */
+  /** An acceptor accepts a value in a ballot lower than the one it has promised. */
   static SourceMutant acceptBelowPromise() {
     return mutant(
             "accept below the promise (rule: Accept nothing below the promise)",
@@ -31,10 +31,10 @@ final class PaxosMutants {
             REPLICA,
             "if (message.ballot() > log.promised() || !from.equals(log.promisedTo())) {",
             "if (message.ballot() > log.promised()) {")
-        .replace(LOG, "Check.that(ballot >= promised, \"accepted in", "Check.that(true, \"in");
+        .replace(LOG, "Check.that(ballot >= promised, \"cannot accept in", "Check.that(true, \"in");
   }
 
-  /** A promise leaves, and the next start knows nothing of it. */
+  /** A promise is sent but not persisted, so a restart loses it. */
   static SourceMutant promiseNotWritten() {
     return mutant(
         "promise before it is durable (rule: Promise only what is durable)",
@@ -52,7 +52,7 @@ final class PaxosMutants {
         "!state.leads()");
   }
 
-  /** A restart takes back what was accepted beyond a gap. */
+  /** A restart loses the entries accepted after a gap. */
   static SourceMutant aheadForgotten() {
     return mutant(
         "forget votes at a restart (rule: Promise only what is durable)",
@@ -61,12 +61,12 @@ final class PaxosMutants {
         "");
   }
 
-  /** The first value that is found wins. */
+  /** A proposer selects the first value it finds, regardless of its ballot. */
   static SourceMutant anyValue() {
     return RuleMutants.without(Rule.HIGHEST_BALLOT);
   }
 
-  /** What was accepted in another ballot is counted, too. */
+  /** The leader counts votes from other ballots. */
   static SourceMutant ballotsAddedUp() {
     return mutant(
         "count acceptances of different ballots together (rule: Count one ballot alone)",
@@ -75,7 +75,7 @@ final class PaxosMutants {
         "peer == null");
   }
 
-  /** What stood behind a gap is moved into it. */
+  /** A new leader does not fill a gap with a no-op. */
   static SourceMutant gapLeft() {
     return mutant(
         "leave a gap (rule: Fill gaps with no-ops)",
@@ -88,7 +88,7 @@ final class PaxosMutants {
             + "      if (value == null) {");
   }
 
-  /** A slot that is decided is applied, whatever stands before it. */
+  /** A decided slot is applied while an earlier slot is still undecided. */
   static SourceMutant appliedOutOfOrder() {
     return mutant(
         "apply a slot before an earlier one (rule: Apply in order)",
@@ -97,65 +97,65 @@ final class PaxosMutants {
         "node -> hasAccepted(node, log.last()) ? 1 : 0");
   }
 
-  /** The two phases may ask replicas that have nothing in common. */
+  /** The quorums of phase 1 and phase 2 need not intersect. */
   static SourceMutant quorumsApart() {
     return mutant(
-        "let quorums miss each other (rule: Let quorums of both phases meet)",
+        "allow disjoint quorums (rule: Let quorums of both phases meet)",
         PROTOCOL + "Quorums",
         "Math.max(voters / 2 + 1, voters - accepting(voters) + 1)",
         "voters / 2 + 1");
   }
 
-  /** A learner believes that its log is the leader's. */
+  /** A learner assumes that its log matches the leader's. */
   static SourceMutant learnedUnseen() {
     return mutant(
-        "learn what another ballot proposed (rule: Learn only what was accepted in the leader's"
+        "commit a value from another ballot (rule: Learn only what was accepted in the leader's"
             + " ballot)",
         PROTOCOL + "Learner",
         "Math.min(commit, log.through(inBallot))",
         "Math.min(commit, log.last())");
   }
 
-  /** A replica whose disk has lost votes helps a new leader all the same. */
+  /** A replica that has lost votes still sends promises. */
   static SourceMutant forgetfulPromise() {
     return mutant(
-        "promise without memory (rule: Promise only with a whole memory)",
+        "promise while recovering (rule: Promise only with a whole memory)",
         REPLICA,
         "if (!state.isWhole()) {\n      return \"the acceptor",
         "if (false) {\n      return \"the acceptor");
   }
 
-  /** Voters whom only an accepted value names are not asked. */
+  /** A proposer ignores the voters of an accepted but undecided configuration. */
   static SourceMutant votersNotAsked() {
     return mutant(
-        "ask the voters of before alone (rule: Ask every configuration that may decide)",
+        "send Prepare only to the old voters (rule: Ask every configuration that may decide)",
         PROPOSER,
         "          known = false;",
         "          known = true;");
   }
 
-  /** What one disk has damaged is given up while another may have it. */
+  /** A corrupt value is discarded although another replica may have a copy. */
   static SourceMutant damageDenied() {
     return mutant(
-        "give up a damaged value (rule: Give up only what no quorum has had)",
+        "discard a corrupt value too early (rule: Give up only what no quorum has had)",
         PROPOSER,
         "} else if (mayBeDecided(open, vote)) {",
         "} else if (false) {");
   }
 
-  /** The leader counts itself before its disk has written. */
+  /** The leader counts its own vote before it is durable. */
   static SourceMutant ownDiskNotAwaited() {
     return mutant(
-        "count what is not durable (rule: Promise only what is durable)",
+        "count a vote before it is durable (rule: Promise only what is durable)",
         "io.quorate.core.quorum.Followers",
         "node.equals(self) ? log.durable() : 0",
         "log.last()");
   }
 
-  /** A leader goes on with its lease although somebody may lead at any time. */
+  /** A leader keeps its lease after starting a leadership transfer. */
   static SourceMutant leaseKept() {
     return mutant(
-        "keep a lease after a handover (rule: Drop the lease with a handover)",
+        "keep the lease after a leadership transfer (rule: Drop the lease with a handover)",
         "io.quorate.core.quorum.LeaderDuties",
         "rounds.forfeitLease();",
         "");
@@ -164,22 +164,23 @@ final class PaxosMutants {
   /** An acceptor promises a ballot just after a restart. */
   static SourceMutant leaseForgotten() {
     return mutant(
-        "forget a lease in a restart (rule: Outwait a lease before promising)",
+        "forget a granted lease on restart (rule: Outwait a lease before promising)",
         PROPOSER,
         "state.contact(now.monotonicNanos());\n    }\n    restartTimer",
         "}\n    restartTimer");
   }
 
-  /** New voters take over who lack what the old ones have decided. */
+  /** New voters take over without the entries that the old voters decided. */
   static SourceMutant membersBeyondGap() {
     return mutant(
-        "decide on members beyond a gap (rule: Change members only with the log before the change)",
+        "commit a membership change accepted after a gap (rule: Change members only with the log"
+            + " before the change)",
         LEADER,
         "log.configurations().at(slot).slot() == slot",
         "false");
   }
 
-  /** Voters that were let go are still waited for. */
+  /** Quorums still require voters that have been removed. */
   static SourceMutant oldVotersAwaited() {
     return mutant(
         "wait for voters that have left (rule: End a change without the old voters)",
@@ -188,16 +189,16 @@ final class PaxosMutants {
         "return 0;");
   }
 
-  /** The one replica that can lead always asks for a ballot that is taken. */
+  /** The only replica that can lead keeps requesting a ballot that is already promised. */
   static SourceMutant refusedBallotUnheard() {
     return mutant(
         "forget a ballot that was refused", REPLICA, "proposer.hear(question.ballot());", "");
   }
 
-  /** A leader minds a damaged entry only if its own state machine needs it. */
+  /** A leader ignores a corrupt entry that only its followers need. */
   static SourceMutant onlyOwnNeeds() {
     return mutant(
-        "feed nobody until the next snapshot (rule: Let another lead who has what is needed)",
+        "stall followers until the next snapshot (rule: Let another lead who has what is needed)",
         REPLICA,
         "unneeded(now), now",
         "applied, now");
@@ -232,7 +233,7 @@ final class PaxosMutants {
             "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
   }
 
-  /** A recovering replica is not told of a ballot whose attempt was abandoned. */
+  /** A recovering replica does not learn of a ballot whose attempt was abandoned. */
   static SourceMutant abandonedBallotNotReported() {
     return mutant(
         "hide an abandoned ballot (rule: Count a promise only for the attempt that asked for it)",
@@ -241,10 +242,10 @@ final class PaxosMutants {
         "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
   }
 
-  /** The commands of a value that does not link are sealed again in the new ballot. */
+  /** The commands of a value that breaks the hash chain are proposed again in the new ballot. */
   static SourceMutant oldAttemptRevived() {
     return mutant(
-            "seal an old attempt again (rule: Drop a value that does not link)",
+            "re-propose a value that breaks the hash chain (rule: Drop a value that does not link)",
             PROPOSER,
             "if (breaksChain(value, values)) {",
             "if (false) {")
@@ -274,7 +275,7 @@ final class PaxosMutants {
             "entries.everCommitted()");
   }
 
-  /** After lost writes, a replica takes its replaced entries for the committed ones. */
+  /** After lost writes, a replica treats overwritten entries as committed. */
   static SourceMutant commitMarkerTrusted() {
     return mutant(
         "trust the commit marker after a lost tail (rule: Distrust the log after lost writes)",
@@ -295,8 +296,8 @@ final class PaxosMutants {
   /** A slot that was acknowledged in one ballot is reported as accepted in an earlier one. */
   static SourceMutant voteUnderstated() {
     return mutant(
-        "report the ballot that sealed an entry (rule: Report every vote in the ballot that counted"
-            + " it)",
+        "report the ballot that created an entry (rule: Report every vote in the ballot that"
+            + " counted it)",
         LOG,
         "Math.max(entries.lastEpoch(), renewal == null",
         "Math.max(epochAt(slot), renewal == null");
@@ -320,7 +321,7 @@ final class PaxosMutants {
         "if (!entries.beginBehind(received) || true) {");
   }
 
-  /** A proposer keeps asking the old voters after a snapshot has named others. */
+  /** A proposer keeps using the old voters after a snapshot has changed the configuration. */
   static SourceMutant snapshotVotersNotAsked() {
     return mutant(
         "ignore the voters of a snapshot (rule: Ask every configuration that may decide)",
@@ -338,7 +339,7 @@ final class PaxosMutants {
         "");
   }
 
-  /** A replica recovers from a lost disk without hearing a member that is joining. */
+  /** A replica recovers from disk loss without a reply from a joining member. */
   static SourceMutant joiningMemberNotAsked() {
     return mutant(
         "ask only the voters for their ballots (rule: Promise only with a whole memory)",
@@ -383,10 +384,10 @@ final class PaxosMutants {
         "} else {");
   }
 
-  /** A proposer that is outbid returns to the shortest timeout. */
+  /** A preempted proposer resets its backoff. */
   static SourceMutant backOffForgotten() {
     return mutant(
-        "back off only while nobody answers (rule: Back off until a leader is known)",
+        "reset the backoff after a rejection (rule: Back off until a leader is known)",
         PROPOSER,
         "Math.max(unanswered, attempts)",
         "unanswered");
@@ -398,7 +399,7 @@ final class PaxosMutants {
         "give up if an entry is only on disk", PROPOSER, "loadPredecessor(slot, out);", "");
   }
 
-  /** A proposer leads although the values that it found do not name it as a voter. */
+  /** A proposer becomes leader although the selected configuration excludes it from the voters. */
   static SourceMutant nonVoterLeads() {
     return mutant(
         "lead without being a voter (rule: Lead only as a voter)",

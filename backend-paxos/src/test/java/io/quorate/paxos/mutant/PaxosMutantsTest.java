@@ -22,7 +22,7 @@ import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Each rule of Paxos is missed by somebody. */
+/** Checks that a test detects each Paxos mutant. */
 @Tag("full")
 final class PaxosMutantsTest implements MutantSuite {
   @Override
@@ -37,12 +37,12 @@ final class PaxosMutantsTest implements MutantSuite {
             MemberMutants.cutBehindSentSnapshot(),
             CompactionTest.class,
             "theLogBehindASentSnapshotIsKept",
-            "what n3 needs next"),
+            "first retained slot"),
         story(
             MemberMutants.snapshotNamesNobody(),
             AcceptTest.class,
             "aSnapshotNamesTheMembersOfADamagedEntry",
-            "the members of the snapshot"),
+            "members after the snapshot"),
         story(
             PaxosMutants.acceptBelowPromise(),
             AcceptTest.class,
@@ -68,12 +68,12 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.appliedOutOfOrder(),
             DecideTest.class,
             "slotsAreDecidedInAnyOrderAndAppliedInOrder",
-            "the first is not decided"),
+            "the first slot is undecided"),
         story(
             PaxosMutants.quorumsApart(),
             ProposeTest.class,
             "theFewerDecideTheMoreMustPromise",
-            "three of five"),
+            "three of five promises"),
         story(
             PaxosMutants.learnedUnseen(),
             AcceptTest.class,
@@ -93,7 +93,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.damageDenied(),
             ProposeTest.class,
             "aDamagedValueIsGivenUpOnceNoQuorumCanHaveHadIt",
-            "n3 may have it, too"),
+            "n3 may have a copy"),
         story(
             PaxosMutants.ownDiskNotAwaited(),
             DecideTest.class,
@@ -103,7 +103,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.membersBeyondGap(),
             DecideTest.class,
             "nobodyLeavesWithTheSecondCopyOfASlot",
-            "n1 alone"),
+            "only n1"),
         story(
             PaxosMutants.oldVotersAwaited(),
             PaxosScenariosTest.class,
@@ -113,7 +113,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.refusedBallotUnheard(),
             ProposeTest.class,
             "whoRefusesALaggardAsksAboveItsBallot",
-            "above what"),
+            "must exceed"),
         story(
             PaxosMutants.fetchedVotesLearned(),
             ProposeTest.class,
@@ -138,7 +138,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.oldAttemptRevived(),
             ProposeTest.class,
             "anOldAttemptBeyondAGapIsNotRevived",
-            "the old attempt"),
+            "stale value after the gap"),
         story(
             PaxosMutants.lostTruncationTrusted(),
             LostTruncationTest.class,
@@ -153,7 +153,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.replacedEntrySupplied(),
             LostTruncationTest.class,
             "aReplacedEntryIsNotSentToAProposer",
-            "n2 was told"),
+            "n2 considers"),
         story(
             PaxosMutants.voteUnderstated(),
             AcceptTest.class,
@@ -183,7 +183,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.joiningMemberNotAsked(),
             PromiseTest.class,
             "aJoiningMemberIsAskedForItsBallotToo",
-            "n4 may have"),
+            "n4 may hold"),
         story(
             PaxosMutants.abandonedBallotNotReported(),
             ProposeTest.class,

@@ -41,7 +41,7 @@ final class PaxosStormMutantsTest implements MutantSuite {
         new MutantCase(
             PaxosMutants.fetchedVotesLearned(),
             new Worlds(StormsOfFive.class, 1, 100),
-            "undecided votes taken as decided"),
+            "undecided votes were committed"),
         new MutantCase(
             PaxosMutants.stalePromiseCounted(), new Worlds(StormsOfThree.class, 1, 150), ""));
   }

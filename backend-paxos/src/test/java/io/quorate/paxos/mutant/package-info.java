@@ -1,6 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Breaks the rules of Paxos one at a time; the simulator or a test has to notice. */
+/**
+ * Mutation tests: each mutant breaks one Paxos rule, and a test or the simulator must detect it.
+ */
 @NullMarked
 package io.quorate.paxos.mutant;
 

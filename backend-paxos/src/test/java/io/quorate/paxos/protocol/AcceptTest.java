@@ -23,7 +23,7 @@ import io.quorate.sim.contract.LogWithLearner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Phase 2, as an acceptor and a learner see it. */
+/** Tests phase 2 on the acceptor and the learner. */
 public final class AcceptTest {
   private static Accepted accepted(long ballot, long through, Long... beyond) {
     return new Accepted(ballot, through, List.of(beyond), 0, false);
@@ -55,7 +55,9 @@ public final class AcceptTest {
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist();
     assertThat(f.lastTo(N2, Accepted.class)).isEqualTo(accepted(1, 1, 3L));
     f.start().receive(N2, accept(1, 2, 1, 1)).persist();
-    assertThat(f.lastTo(N2, Accepted.class)).as("also after a restart").isEqualTo(accepted(1, 3));
+    assertThat(f.lastTo(N2, Accepted.class))
+        .as("the vote survives a restart")
+        .isEqualTo(accepted(1, 3));
     assertThat(f.epochs()).containsExactly(1L, 1L, 1L);
   }
 
@@ -69,7 +71,7 @@ public final class AcceptTest {
         .containsExactly(vote(1, 1, 1), vote(2, 1, 1), vote(3, 4, 4));
   }
 
-  @Test // with it, what named it
+  @Test // Entries that link to the replaced value are dropped too.
   public void theValueOfALaterBallotTakesThePlaceOfAnother() {
     Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 2, 1, 4)).persist();
@@ -89,7 +91,7 @@ public final class AcceptTest {
   @Test
   public void whatWasMissedIsAskedFor() {
     Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1)).receive(N2, alive(1, 4, 0));
-    assertThat(f.sentTo(N2, Fetch.class)).as("it may be under way").isEmpty();
+    assertThat(f.sentTo(N2, Fetch.class)).as("the entries may still be in flight").isEmpty();
     f.pass(50).receive(N2, alive(1, 4, 0));
     assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 2, 4));
     f.receive(N2, accept(1, 2, 1, 1));
@@ -105,7 +107,7 @@ public final class AcceptTest {
     assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
     n1.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(snapshot, 4, true));
-    assertThat(n1.out().members).as("the members of the snapshot").endsWith(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members).as("members after the snapshot").endsWith(LogWithLearner.MEMBERS);
   }
 
   @Test // Rule: Report every vote in the ballot that counted it

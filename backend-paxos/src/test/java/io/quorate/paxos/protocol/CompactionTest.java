@@ -14,11 +14,11 @@ import io.quorate.paxos.message.PaxosMessage.Fetch;
 import io.quorate.sim.contract.LogFixture;
 import org.junit.jupiter.api.Test;
 
-/** What a leader keeps of its log for an acceptor that needs a snapshot. */
+/** Tests which entries the leader retains for an acceptor that needs a snapshot. */
 public final class CompactionTest {
   private final Fixture leader = Fixture.ofThree().lead();
 
-  /** Decides one more slot without n3, and takes a snapshot of it; returns the slot. */
+  /** Commits one more slot without n3, takes a snapshot, and returns the slot. */
   private long snapshot() {
     long slot = leader.propose("x").persist().status().lastSlot();
     Entry last = leader.entry(slot);
@@ -43,7 +43,7 @@ public final class CompactionTest {
     for (long has = sent; has < sent + 3; has++) {
       leader.accepted(N3, has);
       snapshot();
-      assertThat(leader.status().firstSlot()).as("what n3 needs next").isEqualTo(has + 1);
+      assertThat(leader.status().firstSlot()).as("first retained slot").isEqualTo(has + 1);
     }
   }
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Phase 2, as a leader sees it. */
+/** Tests phase 2 on the leader. */
 public final class DecideTest {
   private static Accepted accepted(Fixture f, long through, Long... beyond) {
     return new Accepted(f.status().epoch(), through, List.of(beyond), 0, false);
@@ -43,7 +43,7 @@ public final class DecideTest {
     long before = f.status().lastSlot();
     f.accepted(N2, before).propose("a").propose("b").propose("c").persist();
     f.receive(N2, accepted(f, before, before + 2, before + 3));
-    assertThat(f.status().commitSlot()).as("the first is not decided").isEqualTo(before);
+    assertThat(f.status().commitSlot()).as("the first slot is undecided").isEqualTo(before);
     f.receive(N3, accepted(f, before + 1));
     assertThat(f.status().commitSlot()).isEqualTo(before + 3);
   }
@@ -104,7 +104,7 @@ public final class DecideTest {
       f.accepted(N3, last).receive(N2, accepted(f, before, beyond));
     }
     long waiting = f.status().lastSlot();
-    assertThat(f.status().commitSlot()).as("n1 alone would be left with it").isLessThan(waiting);
+    assertThat(f.status().commitSlot()).as("only n1 would have the entry").isLessThan(waiting);
 
     f.accepted(N2, waiting);
     assertThat(f.status().commitSlot()).isEqualTo(waiting);
@@ -131,7 +131,7 @@ public final class DecideTest {
       f.accepted(N2, durable).out().sent.clear();
       f.tick();
     }
-    assertThat(f.status().roleReason()).contains("its disk does not answer");
+    assertThat(f.status().roleReason()).contains("the disk is stalled");
     assertThat(f.sentTo(N2, Alive.class)).isEmpty();
   }
 }

@@ -32,12 +32,12 @@ final class Fixture extends CoreFixture<Fixture> {
     super(size);
   }
 
-  /** A replica of a group of this size that has never run. */
+  /** Creates a new replica in a group of the given size. */
   static Fixture ofGroup(int size) {
     return new Fixture(size);
   }
 
-  /** A replica of a group of three, which has just begun. */
+  /** Creates and starts a replica in a group of three. */
   static Fixture ofThree() {
     return ofGroup(3).start();
   }
@@ -52,51 +52,49 @@ final class Fixture extends CoreFixture<Fixture> {
     return this;
   }
 
-  /**
-   * Puts an earlier log back under the newest hard state and commit marker, as a lost tail does.
-   */
+  /** Simulates a lost tail: restores an earlier log but keeps the hard state and commit marker. */
   Fixture revertLogTo(List<Entry> earlier) {
     return write(new DurableWrite(0, null, 1, null, earlier)).uncertainHead();
   }
 
-  /** Hears no leader, and asks for a ballot; returns it. */
+  /** Triggers an election timeout and returns the requested ballot. */
   long bid() {
     tick();
     return lastTo(N2, Prepare.class).ballot();
   }
 
-  /** Wins a ballot with the help of n2, which has accepted nothing. */
+  /** Becomes leader with a promise from n2, which has no votes to report. */
   Fixture lead() {
     receive(N2, new Promise(bid(), 0, 0, List.of())).persist();
     assertThat(status().role()).isEqualTo(Role.LEADER);
     return this;
   }
 
-  /** Another acceptor has everything up to this slot. */
+  /** Delivers an acceptor's acknowledgement of all slots up to {@code through}. */
   Fixture accepted(NodeId by, long through) {
     return receive(by, new Accepted(status().epoch(), through, List.of(), 0, false));
   }
 
-  // What others say.
+  // Factories for messages from peers.
 
-  /** A snapshot of four bytes that ends with this entry. */
+  /** Returns a four-byte snapshot that ends with the given entry. */
   static SnapshotRef snapshot(Entry last, Configuration members) {
     return LogFixture.snapshotAt(last, members.encode(), 4);
   }
 
-  /** A leader asks for the last of these entries to be accepted, from a slot on. */
+  /** Returns an Accept for a log with the given epochs, starting at slot {@code from}. */
   static Accept accept(long ballot, long from, long... epochs) {
     long parentEpoch = from == 1 ? 0 : epochs[(int) from - 2];
     return new Accept(
         ballot, parentEpoch, 0, entries(epochs).subList((int) from - 1, epochs.length));
   }
 
-  /** What an acceptor has accepted, whole. */
+  /** Returns a vote for an intact entry. */
   static Vote vote(long slot, long in, long epoch) {
     return new Vote(slot, in, epoch, true);
   }
 
-  /** The commands of an entry, as text. */
+  /** Returns the commands of an entry as text. */
   static String text(Entry entry) {
     String body = new String(entry.body(), StandardCharsets.UTF_8);
     int at = body.indexOf("slot ");

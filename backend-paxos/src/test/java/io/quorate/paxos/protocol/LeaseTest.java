@@ -21,7 +21,7 @@ import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads that ask nobody, and what they rest on. */
+/** Tests lease reads and the rules that make them safe. */
 public final class LeaseTest {
   private static final PaxosConfig LEASES = PaxosConfig.defaults().with(new Leases(true, 0.1));
   private static final Alive SIGN_OF_LIFE = new Alive(1, 0, 0, 1, Long.MAX_VALUE, 0);
@@ -30,7 +30,7 @@ public final class LeaseTest {
     return Fixture.ofGroup(3).config(LEASES).start();
   }
 
-  /** A leader that has decided what it found. */
+  /** Returns a leader that has committed its entire log. */
   private static Fixture leader() {
     Fixture f = group().lead();
     return f.accepted(N2, f.status().lastSlot());
@@ -52,18 +52,18 @@ public final class LeaseTest {
     assertThat(f.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
-  @Test // it counts from the sending
+  @Test // The lease starts when the heartbeat is sent.
   public void aLeaseServesAtOnceUntilItEnds() {
     Fixture f = leader().tick().pass(20);
     answerLastRound(f);
-    f.pass(114); // 134 ms after the sign of life left; 150 ms less a tenth is 135
+    f.pass(114); // 134 ms after the heartbeat; the lease lasts 150 ms - 10% = 135 ms
     long within = f.read(ReadConsistency.LEASE);
     assertThat(f.out().answers).containsKey(within);
     f.pass(1);
     long after = f.read(ReadConsistency.LEASE);
     assertThat(f.out().answers).doesNotContainKey(after);
     answerLastRound(f);
-    assertThat(f.out().answers).as("served by a round instead").containsKey(after);
+    assertThat(f.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
   @Test // Rule: Drop the lease with a handover

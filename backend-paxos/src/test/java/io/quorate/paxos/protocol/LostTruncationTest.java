@@ -18,7 +18,7 @@ import io.quorate.paxos.message.PaxosMessage.Recall;
 import io.quorate.paxos.message.PaxosMessage.Recollection;
 import org.junit.jupiter.api.Test;
 
-/** A lost tail undoes a truncation: replaced entries are back under the newest hard state. */
+/** Tests recovery when lost writes undo a log truncation but the hard state is current. */
 public final class LostTruncationTest {
   private static Alive heartbeat(long commit) {
     return new Alive(3, 3, commit, 1, Long.MAX_VALUE, 0);
@@ -66,6 +66,6 @@ public final class LostTruncationTest {
 
     f.revertLogTo(entries(1, 1)).start().receive(N2, new Fetch(4, 1, 2)).persist();
 
-    assertThat(f.sentTo(N2, Fetched.class)).as("n2 was told that slot 2 is decided").isEmpty();
+    assertThat(f.sentTo(N2, Fetched.class)).as("n2 considers slot 2 decided").isEmpty();
   }
 }

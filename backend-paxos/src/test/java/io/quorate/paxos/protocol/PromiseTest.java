@@ -28,7 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Phase 1, as an acceptor sees it. */
+/** Tests phase 1 on the acceptor. */
 public final class PromiseTest {
   private static final Alive SIGN_OF_LIFE = new Alive(1, 0, 0, 1, Long.MAX_VALUE, 0);
 
@@ -66,16 +66,16 @@ public final class PromiseTest {
         .containsExactly(vote(1, 2, 1), vote(2, 2, 2), vote(4, 2, 2));
   }
 
-  @Test // the proposer may be the only one who misses it
+  @Test // The proposer may be the only replica that has lost contact with the leader.
   public void whoHearsTheLeaderLeavesItInPeace() {
     Fixture f = Fixture.ofThree().receive(N2, SIGN_OF_LIFE).receive(N3, prepare(5)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
     assertThat(f.status().epoch()).isEqualTo(1);
     f.receive(N3, new Prepare(5, 0, 0, true)).persist();
-    assertThat(f.sentTo(N3, Promise.class)).as("the leader itself wants it").hasSize(1);
+    assertThat(f.sentTo(N3, Promise.class)).as("promises during a leadership transfer").hasSize(1);
   }
 
-  @Test // another replica can lead at once
+  @Test // An up-to-date replica can take over faster.
   public void aProposerThatLagsFarGetsNoPromise() {
     long[] ballots = new long[1_030];
     Arrays.fill(ballots, 1);
@@ -98,7 +98,7 @@ public final class PromiseTest {
     f.receive(N2, SIGN_OF_LIFE);
     long nonce = f.lastTo(N2, Recall.class).nonce();
     f.receive(N2, new Recollection(1, nonce, 3)).persist();
-    assertThat(f.status().role()).as("it lacks slot 3").isEqualTo(Role.RECOVERING);
+    assertThat(f.status().role()).as("slot 3 is missing").isEqualTo(Role.RECOVERING);
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist();
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
@@ -109,7 +109,7 @@ public final class PromiseTest {
     long nonce = f.lastTo(N2, Recall.class).nonce();
     assertThat(f.lastTo(N3, Recall.class).nonce()).isEqualTo(nonce);
     f.receive(N2, new Recollection(1, nonce, 0)).persist();
-    assertThat(f.status().role()).as("n3 may have its promise").isEqualTo(Role.RECOVERING);
+    assertThat(f.status().role()).as("n3 may hold a lost promise").isEqualTo(Role.RECOVERING);
     f.receive(N3, new Recollection(4, nonce, -1)).persist();
     assertThat(f.status().epoch()).isEqualTo(4);
     assertThat(f.receive(N2, SIGN_OF_LIFE).lastTo(N2, Outbid.class)).isEqualTo(new Outbid(1, 4));
@@ -129,7 +129,7 @@ public final class PromiseTest {
 
     answerRecall(f, N2, N3);
     answerRecall(f, N2, N3);
-    assertThat(f.status().role()).as("n4 may have its promise").isEqualTo(Role.RECOVERING);
+    assertThat(f.status().role()).as("n4 may hold a lost promise").isEqualTo(Role.RECOVERING);
 
     answerRecall(f, n4);
     answerRecall(f, N2, N3, n4);
@@ -144,13 +144,13 @@ public final class PromiseTest {
     for (int copy = 1; copy <= 2; copy++) {
       f.receive(N2, new Recollection(1, nonce, 0)).receive(N3, new Recollection(1, nonce, -1));
     }
-    assertThat(f.status().role()).as("each was asked only once").isEqualTo(Role.RECOVERING);
+    assertThat(f.status().role()).as("each peer was queried only once").isEqualTo(Role.RECOVERING);
 
     answerRecall(f, N2, N3);
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** Sends the next heartbeat of the leader, n2, and answers the Recall that it triggers. */
+  /** Delivers a heartbeat from the leader, n2, and answers the resulting recovery requests. */
   private static void answerRecall(Fixture f, NodeId... members) {
     f.pass(50).receive(N2, SIGN_OF_LIFE);
     for (NodeId member : members) {

@@ -40,7 +40,7 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Phase 1, as a proposer sees it. */
+/** Tests phase 1 on the proposer. */
 public final class ProposeTest {
   private static Promise promise(long ballot, Vote... votes) {
     return new Promise(ballot, 0, 0, List.of(votes));
@@ -91,7 +91,7 @@ public final class ProposeTest {
     assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
-  @Test // PMS: the leader learns what it has missed before it goes on
+  @Test // Paxos Made Simple: a new leader first learns the decided values that it missed.
   public void whatIsDecidedIsLearnedFirst() {
     Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1)).persist().pass(5_000);
     long ballot = f.receive(N2, new Outbid(0, 3)).bid();
@@ -111,7 +111,9 @@ public final class ProposeTest {
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
     f.receive(N3, promise(f.bid())).persist();
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
-    assertThat(f.entry(3).kind()).as("it links to the lost value").isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(3).kind())
+        .as("slot 3 links to the lost value")
+        .isEqualTo(EntryKind.TAKEOVER);
   }
 
   @Test // Rule: Let quorums of both phases meet
@@ -120,11 +122,13 @@ public final class ProposeTest {
     Fixture f = Fixture.ofGroup(5).config(two).start();
     long ballot = f.bid();
     f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
-    assertThat(f.status().role()).as("three of five").isEqualTo(Role.CANDIDATE);
+    assertThat(f.status().role()).as("three of five promises").isEqualTo(Role.CANDIDATE);
     f.receive(NodeId.of("n4"), promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     f.accepted(N2, f.status().lastSlot());
-    assertThat(f.status().commitSlot()).as("two have it").isEqualTo(f.status().lastSlot());
+    assertThat(f.status().commitSlot())
+        .as("two votes are a quorum")
+        .isEqualTo(f.status().lastSlot());
   }
 
   @Test // Rule: Ask every configuration that may decide
@@ -149,7 +153,7 @@ public final class ProposeTest {
     Fixture f = Fixture.ofThree();
     long ballot = f.bid();
     f.receive(N2, promise(ballot, new Vote(1, 1, 1, false))).persist();
-    assertThat(f.status().role()).as("n3 may have it, too").isEqualTo(Role.CANDIDATE);
+    assertThat(f.status().role()).as("n3 may have a copy").isEqualTo(Role.CANDIDATE);
     f.receive(N3, promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
@@ -173,7 +177,7 @@ public final class ProposeTest {
     assertThat(f.entry(2).parentHash()).isEqualTo(first.hash());
   }
 
-  @Test // the log goes on behind what is decided, whether memory still has that or not
+  @Test
   public void aNoOpFollowsADecidedSlotThatIsNoLongerInMemory() {
     PaxosConfig tiny =
         PaxosConfig.defaults().with(new PaxosConfig.Pipeline(1 << 20, 0, 32, 16L << 20, 1));
@@ -217,7 +221,7 @@ public final class ProposeTest {
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
   }
 
-  @Test // else those who lag outbid the only one that can lead, again and again
+  @Test // Otherwise, lagging replicas would keep preempting the only replica that can lead.
   public void whoRefusesALaggardAsksAboveItsBallot() {
     long[] epochs = LongStream.generate(() -> 1).limit(1_100).toArray();
     Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, epochs)).persist();
@@ -225,7 +229,7 @@ public final class ProposeTest {
 
     f.receive(N3, new Prepare(9, 0, 0, false));
 
-    assertThat(f.pass(5_000).bid()).as("above what n2 may have promised n3").isEqualTo(10);
+    assertThat(f.pass(5_000).bid()).as("must exceed the ballot requested by n3").isEqualTo(10);
   }
 
   @Test // Rule: Learn only what the sender knows to be decided
@@ -265,7 +269,7 @@ public final class ProposeTest {
     f.receive(N3, new Promise(ballot, 2, 2, List.of())).persist();
 
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
-    assertThat(f.entry(3).kind()).as("the old attempt").isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(3).kind()).as("stale value after the gap").isEqualTo(EntryKind.TAKEOVER);
   }
 
   @Test // Rule: Drop a value that does not link

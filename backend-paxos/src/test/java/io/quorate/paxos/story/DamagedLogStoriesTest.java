@@ -15,11 +15,11 @@ import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Entries rot on the disks of replicas; whoever has them whole gives them back. */
+/** Tests that corrupt log entries are repaired from intact copies on peers. */
 public final class DamagedLogStoriesTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 
-  /** Memory holds next to nothing of the log, so that the disk is read. */
+  /** Uses a tiny in-memory log window, so that entries are read from disk. */
   private static Scenario group() {
     PaxosConfig config = PaxosConfig.defaults().with(new Pipeline(4_000, 0, 32, 1 << 20, 1_000));
     RuntimeLimits limits = DamagedLogStories.limits(1 << 30, 2, 1_000);
@@ -38,7 +38,7 @@ public final class DamagedLogStoriesTest {
     checkRepaired(s);
   }
 
-  @Test // each has lost something else, all of them restart at once
+  @Test // Each replica has different corrupt entries, and all restart at once.
   public void allAreDamagedInDifferentPlaces() {
     Scenario s = group();
     s.puts(1, 30, 100);

@@ -9,7 +9,7 @@ import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A promise takes longer to arrive than the election timeout. */
+/** Tests elections when the round trip is longer than the election timeout. */
 public final class SlowElectionTest {
   private static final Duration ONE_WAY = Duration.ofMillis(200);
 

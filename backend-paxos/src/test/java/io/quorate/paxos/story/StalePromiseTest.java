@@ -16,7 +16,7 @@ import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A promise is still in flight when its sender loses its disk and recovers. */
+/** Tests a promise that is still in flight while its sender loses its disk and recovers. */
 public final class StalePromiseTest {
   private static final Duration SOON = Duration.ofSeconds(2);
   private static final Duration PROMISE_DELAY = Duration.ofSeconds(8);
@@ -58,15 +58,15 @@ public final class StalePromiseTest {
     checkThatAWriteSurvivesThePromise();
   }
 
-  /** The Prepare reaches the acceptor only after the proposer has forgotten that it sent it. */
+  /** Delays the Prepare so that it arrives after the proposer has restarted. */
   private long startAttemptWithDelayedPrepare() {
     long ballot = startAttempt();
     link(proposer, acceptor).single(1, SOON.toNanos());
-    s.until(() -> status(proposer).role() == Role.CANDIDATE, SOON, "the proposer asks");
+    s.until(() -> status(proposer).role() == Role.CANDIDATE, SOON, "the proposer starts phase 1");
     return ballot;
   }
 
-  /** Makes the proposer ask for the next ballot while the leader stays in office. */
+  /** Makes the proposer request the next ballot without deposing the leader. */
   private long startAttempt() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
@@ -94,7 +94,7 @@ public final class StalePromiseTest {
     s.until(() -> status(node).role() == Role.FOLLOWER, SOON, node.id() + " recovers");
   }
 
-  /** The others commit a write without the proposer, which keeps asking for a ballot. */
+  /** Commits a write while the proposer is cut off and retrying, then checks that it survives. */
   private void checkThatAWriteSurvivesThePromise() {
     link(leader, proposer).cut();
     link(proposer, leader).cut();

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Two replicas of five lose their disks. */
+/** Tests recovery when two of five replicas lose their disks. */
 public final class TwoLostDisksTest {
   private static final Duration SOON = Duration.ofSeconds(2);
 
@@ -59,7 +59,7 @@ public final class TwoLostDisksTest {
     s.check();
   }
 
-  /** The survivor answers the acceptor's Recall before it has heard of the ballot. */
+  /** The survivor answers the acceptor's recovery request before it learns of the new ballot. */
   private void loseAcceptorDiskAfterItsPromise(long ballot) {
     link(proposer, leader).cut();
     link(proposer, bystander).cut();
@@ -76,7 +76,7 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(80));
   }
 
-  /** The proposer answers the acceptor's Recall after it has forgotten that it led. */
+  /** The proposer answers the acceptor's recovery request after losing the record of its ballot. */
   private void loseProposerDiskAfterItsElection(long ballot) {
     link(survivor, leader).cut();
     link(proposer, survivor).mend();

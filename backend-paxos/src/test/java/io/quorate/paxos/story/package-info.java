@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** What a group does when one thing fails, told in order. */
+/** Scripted failure scenarios for simulated Paxos groups. */
 @NullMarked
 package io.quorate.paxos.story;
 

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole groups under seeded faults. A seed that fails here becomes a story before it is mended. */
+/**
+ * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ */
 final class PaxosSeedsTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(PaxosWorlds.swarm()).time(Duration.ofSeconds(10));
@@ -57,7 +59,7 @@ final class PaxosSeedsTest implements FlexibleQuorumContract {
             "node.disk lost");
   }
 
-  /** Members come and go while replicas do, and at the worst moments. */
+  /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
   void groupsThatChangeStayRight() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
@@ -65,7 +67,7 @@ final class PaxosSeedsTest implements FlexibleQuorumContract {
         .containsKeys("members.joint", "members.leader leaves");
   }
 
-  /** Flexible Paxos. No disk is lost here: two copies bear the loss of one, not of a minority. */
+  /** Tests Flexible Paxos. Disk loss is excluded, because a quorum of two survives only one. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
   void fiveStayRightWithAnotherQuorumThanAMajority(int acceptQuorum) {
@@ -77,7 +79,7 @@ final class PaxosSeedsTest implements FlexibleQuorumContract {
     assertThat(SwarmContract.staysRight(flexible, 1, 2)).containsKey("leader.elected");
   }
 
-  /** A check took a voter for one with a gap, because it did not watch who had an old disk. */
+  /** Regression: an invariant check missed the votes of a replica on an old copy of its disk. */
   @Test
   void aVoterOnAnOldCopyOfItsDiskHelpsToChangeTheMembers() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));

@@ -50,9 +50,10 @@ public final class RaftBackend implements Backend {
   public byte[] afterLostDisk(int members) throws CannotRecover {
     if (members < 3) {
       throw new CannotRecover(
-          "the recovery of a lost disk needs a majority of healthy other replicas, and a group of "
+          "recovering a lost disk requires the other replicas to form a majority, which is"
+              + " impossible in a group of "
               + members
-              + " has none: restore a copy of the data directories of all members");
+              + ". Restore the data directories of all members from a copy");
     }
     return HardState.LOST.encode();
   }

@@ -74,7 +74,7 @@ public final class RaftCodec implements MessageCodec {
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof RaftMessage raft)) {
-      throw new IllegalArgumentException(message.name() + " is not a message of Raft");
+      throw new IllegalArgumentException(message.name() + " is not a Raft message");
     }
     RaftHead.Builder head = RaftHead.newBuilder().setTerm(raft.term());
     List<byte[]> attachments = List.of();
@@ -238,7 +238,7 @@ public final class RaftCodec implements MessageCodec {
     try {
       head = RaftHead.parseFrom(wire.head());
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedMessage("the head is not a message of Raft", e);
+      throw new MalformedMessage("cannot parse the Raft message header", e);
     }
     long term = head.getTerm();
     notNegative(term, "term");
@@ -282,14 +282,14 @@ public final class RaftCodec implements MessageCodec {
           case TERM_QUERY -> new TermQuery(term, head.getTermQuery().getNonce());
           case TERM_REPLY -> new TermReply(term, head.getTermReply().getNonce());
           case KIND_NOT_SET ->
-              throw new MalformedMessage("the kind of message is unknown to this release");
+              throw new MalformedMessage("the message type is unknown to this release");
         };
     boolean carries =
         message instanceof Append
             || message instanceof SnapshotChunk
             || message instanceof FetchReply;
     if (!carries && !wire.attachments().isEmpty()) {
-      throw new MalformedMessage(message.name() + " has attachments");
+      throw new MalformedMessage(message.name() + " must not have attachments");
     }
     return message;
   }
@@ -369,7 +369,7 @@ public final class RaftCodec implements MessageCodec {
     for (byte[] frame : attachments) {
       Entry entry = entry(frame);
       if (entry.epoch() > term) {
-        throw new MalformedMessage(entry + " is of a later term than its sender's");
+        throw new MalformedMessage(entry + " is from a later term than its sender");
       }
       entries.add(entry);
     }
@@ -395,12 +395,14 @@ public final class RaftCodec implements MessageCodec {
       throws MalformedMessage {
     SnapshotHead snapshot = head.getSnapshot();
     if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
-      throw new MalformedMessage("a chunk of a snapshot has one attachment and a checksum");
+      throw new MalformedMessage(
+          "a snapshot chunk must have exactly one attachment and a SHA-256 checksum");
     }
     long offset = notNegative(head.getOffset(), "offset");
     long sizeBytes = notNegative(snapshot.getSizeBytes(), "size");
     if (offset > sizeBytes - attachments.get(0).length) {
-      throw new MalformedMessage("a chunk at " + offset + " reaches beyond the snapshot");
+      throw new MalformedMessage(
+          "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
     return new SnapshotChunk(
         term,

@@ -142,7 +142,7 @@ final class HeadRepair {
   /** Records the slot that this replica must reach, as reported by the leader. */
   void onGoal(NodeId from, RepairGoal answer, Effects out) {
     if (state.headCertain() || answer.nonce() != nonce || goalTerm == log.term()) {
-      out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked, or it was answered"));
+      out.trace(new Trace.Ignored(from, answer.name(), "no matching request"));
       return;
     }
     goalTerm = log.term();
@@ -154,7 +154,7 @@ final class HeadRepair {
   void onTerm(NodeId from, TermReply answer, Effects out) {
     long round = answer.nonce() - nonce; // how many had answered when the query was sent
     if (state.headCertain() || round < 0 || round > answered.size()) {
-      out.trace(new Trace.Ignored(from, answer.name(), "nothing was asked"));
+      out.trace(new Trace.Ignored(from, answer.name(), "no matching request"));
       return;
     }
     if (answered.add(from)) {
@@ -185,7 +185,7 @@ final class HeadRepair {
     }
     log.remember(Memory.WHOLE);
     state.headCertain(true);
-    out.trace(new Trace.Noted("raft repair", "has the leader's log up to slot " + goal + " again"));
+    out.trace(new Trace.Noted("raft repair", "recovered the leader's log up to slot " + goal));
     return true;
   }
 
@@ -193,24 +193,24 @@ final class HeadRepair {
   String reason() {
     String lost =
         log.memory() == Memory.PROMISES_LOST
-            ? "its disk was lost, or the end of what was on it"
-            : "its disk has lost entries that it had acknowledged";
+            ? "the disk was lost or is missing its latest writes"
+            : "acknowledged entries were lost";
     List<NodeId> silent = silent();
     if (goalTerm != log.term() || state.leader() == null) {
-      return lost + ": it does not vote until a leader has sent it its log";
+      return lost + "; cannot vote until a leader sends its log";
     }
     if (Math.min(agreed, log.durable()) < goal) {
-      return lost + ": it does not vote until it has the leader's log up to slot " + goal;
+      return lost + "; cannot vote before catching up with the leader to slot " + goal;
     }
     if (silent.isEmpty() && awaitsCommit()) {
-      return lost + ": it does not vote until the others have committed the leader's log";
+      return lost + "; cannot vote until the other voters have committed the leader's log";
     }
     if (!answered.containsAll(silent)) {
       // The others cannot confirm until these voters have replied once.
       silent = silent.stream().filter(voter -> !answered.contains(voter)).toList();
     }
     return lost
-        + ": it does not vote until all others have told their terms; silent so far: "
+        + "; cannot vote until all other voters report their terms; waiting for: "
         + String.join(", ", silent.stream().map(NodeId::value).toList());
   }
 }

@@ -166,11 +166,11 @@ final class Leadership implements LeaderProtocol {
             "raft §5.4.2 commit",
             "slot "
                 + reached
-                + " is on a majority, but of term "
+                + " is on a majority but is from term "
                 + log.termAt(reached)
                 + ": not counted until an entry of term "
                 + log.term()
-                + " is, too"));
+                + " is on a majority"));
   }
 
   @Override
@@ -185,10 +185,10 @@ final class Leadership implements LeaderProtocol {
   /** Sends heartbeats (§5.2), or resigns if it cannot lead (dissertation §6.2). */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
-      duties.resign("its disk does not answer, is full, or is damaged");
+      duties.resign("the disk is stalled, full or corrupt");
     }
     if (config.safeguards().checkQuorum() && heartbeats.hasLostQuorum(now)) {
-      duties.resign("heard no majority for the election timeout");
+      duties.resign("no majority responded within the election timeout");
     }
     if (duties.isHeartbeatDue(now)) {
       heartbeats.startRound(duties.scheduleHeartbeat(now), now, out);
@@ -204,7 +204,7 @@ final class Leadership implements LeaderProtocol {
 
   @Override
   public void configure(Configuration next, Now now, Effects out) {
-    out.trace(new Trace.Noted("raft §4.3 members", "from now on: " + next));
+    out.trace(new Trace.Noted("raft §4.3 members", "new configuration: " + next));
     append(log.seal(EntryKind.CONFIGURATION, next.encode(), consensusTime(now)));
     replicator.follow(next, now);
     replicator.replicate(now, out);
@@ -230,7 +230,8 @@ final class Leadership implements LeaderProtocol {
     follower.forgetMatch();
     out.trace(
         new Trace.Noted(
-            "raft repair", follower.node() + " may have lost the end of its log, is fed anew"));
+            "raft repair",
+            follower.node() + " may have lost its log tail; resetting its match index"));
     out.send(new Outgoing(follower.node(), new RepairGoal(log.term(), query.nonce(), log.last())));
   }
 

@@ -165,7 +165,7 @@ public final class RaftReplica implements ReplicaCore {
       case Event.SnapshotChunk chunk -> onChunkRead(chunk, now, out);
       case Event.SnapshotReceived received -> snapshots.onWritten(received, applied, now, out);
       case Event.ObjectDone done ->
-          throw new InvariantViolation("Raft asked nothing of an object store: " + done);
+          throw new InvariantViolation("unexpected object store response in Raft: " + done);
       case Event.Room room -> state.diskFull(!room.enough());
       case Event.Admin admin -> router.onAdmin(admin, now, out);
       case Event.Disconnected gone -> elections.onDisconnected(gone.peer(), now);
@@ -177,10 +177,11 @@ public final class RaftReplica implements ReplicaCore {
     announceMembers(out);
     Check.that(
         (leadership != null) == (state.phase() == Phase.LEADER),
-        "phase %s and leadership %s do not fit",
+        "phase %s is inconsistent with the leader state (%s)",
         state.phase(),
         leadership == null ? "none" : "some");
-    Check.that(applied <= log.commit(), "applied %s beyond commit %s", applied, log.commit());
+    Check.that(
+        applied <= log.commit(), "applied slot %s exceeds commit slot %s", applied, log.commit());
   }
 
   /** The latest configuration in the log is in force, committed or not (dissertation §4.1). */
@@ -198,7 +199,7 @@ public final class RaftReplica implements ReplicaCore {
     if (entryRepair.mustDiscard()) {
       if (leading != null) {
         endLeadership(out);
-        elections.follow(null, "an entry of its log is damaged, nobody else has it", now, out);
+        elections.follow(null, "discarding a corrupt entry that was never committed", now, out);
       }
       log.flush(now, out); // a truncation needs a separate write
       entryRepair.discard(out);
@@ -238,12 +239,12 @@ public final class RaftReplica implements ReplicaCore {
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
     if (!(received.message() instanceof RaftMessage message)) {
-      out.trace(new Trace.Ignored(from, received.message().name(), "not a message of Raft"));
+      out.trace(new Trace.Ignored(from, received.message().name(), "not a Raft message"));
       return;
     }
     if (from.equals(self)
         || !(log.configurations().current().has(from) || mayComeFromNewMember(from, message))) {
-      out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
+      out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
     if (message instanceof PreVote question) {
@@ -260,12 +261,12 @@ public final class RaftReplica implements ReplicaCore {
     }
     if (message.term() > log.term()) {
       if (message instanceof RequestVote question && elections.refusesUnheard(question, now)) {
-        out.trace(new Trace.Ignored(from, message.name(), "the leader was heard just now"));
+        out.trace(new Trace.Ignored(from, message.name(), "the current leader is still active"));
         out.send(new Outgoing(from, new VoteReply(log.term(), false)));
         return;
       }
       endLeadership(out);
-      elections.enterTerm(message.term(), from + " knows of term " + message.term(), now, out);
+      elections.enterTerm(message.term(), from + " is in term " + message.term(), now, out);
     }
     dispatch(from, message, now, out);
   }
@@ -296,8 +297,8 @@ public final class RaftReplica implements ReplicaCore {
       case Append append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case SnapshotChunk chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case RequestVote question -> out.send(new Outgoing(from, new VoteReply(log.term(), false)));
-      case PreVote question -> throw new AssertionError("answered before terms are compared");
-      case PreVoteReply reply -> throw new AssertionError("counts whatever its term");
+      case PreVote question -> throw new AssertionError("must be handled before the term check");
+      case PreVoteReply reply -> throw new AssertionError("must bypass the stale term check");
       case VoteReply ignored -> {}
       case AppendOk ignored -> {}
       case AppendReject ignored -> {}
@@ -311,17 +312,19 @@ public final class RaftReplica implements ReplicaCore {
       case FetchEntries ask -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case FetchReply ignored -> {}
       case SnapshotWanted ignored -> {}
-      case TermQuery question -> throw new AssertionError("answered before terms are compared");
-      case TermReply reply -> throw new AssertionError("counts whatever its term");
+      case TermQuery question -> throw new AssertionError("must be handled before the term check");
+      case TermReply reply -> throw new AssertionError("must bypass the stale term check");
     }
     out.trace(
         new Trace.Ignored(
-            from, message.name(), "of term " + message.term() + ", it is " + log.term()));
+            from,
+            message.name(),
+            "stale term " + message.term() + "; the current term is " + log.term()));
   }
 
   private void dispatch(NodeId from, RaftMessage message, Now now, Effects out) {
     switch (message) {
-      case PreVote question -> throw new AssertionError("answered before terms are compared");
+      case PreVote question -> throw new AssertionError("must be handled before the term check");
       case PreVoteReply reply -> elections.onPreVoteReply(from, reply, now, out);
       case RequestVote question -> elections.onRequestVote(from, question, now, out);
       case VoteReply reply -> {
@@ -336,11 +339,11 @@ public final class RaftReplica implements ReplicaCore {
           router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
       case RepairGoal goal -> headRepair.onGoal(from, goal, out);
       case StaleTerm notice ->
-          out.trace(new Trace.Ignored(from, notice.name(), "that term is known by now"));
+          out.trace(new Trace.Ignored(from, notice.name(), "the term is already up to date"));
       case ToLeader told -> toLeader(from, told, now, out);
       case FetchEntries ask -> supplier.onFetch(from, ask, loads.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, unneeded(now), now, out);
-      case TermQuery question -> throw new AssertionError("answered before terms are compared");
+      case TermQuery question -> throw new AssertionError("must be handled before the term check");
       case TermReply reply -> {
         headRepair.onTerm(from, reply, out);
         completeRepair(now, out);
@@ -373,7 +376,7 @@ public final class RaftReplica implements ReplicaCore {
 
   private void onTimeoutNow(NodeId from, TimeoutNow order, Now now, Effects out) {
     if (!from.equals(state.leader()) || state.phase() != Phase.FOLLOWER) {
-      out.trace(new Trace.Ignored(from, order.name(), "the sender is not its leader"));
+      out.trace(new Trace.Ignored(from, order.name(), "the sender is not the current leader"));
       return;
     }
     elections.onTimeoutNow(from, diskStalled(now), now, out);
@@ -411,12 +414,12 @@ public final class RaftReplica implements ReplicaCore {
     }
     if (leading == null
         || !leading.replicator().onLoaded(loaded.loadId(), loaded.entries(), now, out)) {
-      out.trace(new Trace.Noted("raft load", "nobody needs load " + loaded.loadId() + " any more"));
+      out.trace(new Trace.Noted("raft load", "ignoring obsolete log read " + loaded.loadId()));
     }
   }
 
   private void onApplied(long slot) {
-    Check.that(slot >= applied, "applied goes back from %s to %s", applied, slot);
+    Check.that(slot >= applied, "applied slot decreased from %s to %s", applied, slot);
     applied = slot;
   }
 

@@ -65,20 +65,20 @@ public final class VoteRules implements ProtocolInvariant {
   public String describe(byte[] hardState) {
     HardState state = HardState.decode(hardState);
     String vote = state.votedFor() == null ? ", no vote" : ", vote for " + state.votedFor();
-    return "term " + state.term() + vote + (state.memory().isWhole() ? "" : ", memory incomplete");
+    return "term " + state.term() + vote + (state.memory().isWhole() ? "" : ", recovering");
   }
 
   private static void remembers(
       NodeId node, HardState durable, long term, @Nullable NodeId votedFor) {
     boolean same = votedFor == null || votedFor.equals(durable.votedFor());
     if (durable.term() < term || (durable.term() == term && !same)) {
-      String vote = votedFor == null ? "" : ", votes for " + votedFor;
+      String vote = votedFor == null ? "" : " with a vote for " + votedFor;
       throw new InvariantViolation(
           node
-              + " speaks in term "
+              + " sent a message in term "
               + term
               + vote
-              + ", but would forget it: it remembers "
+              + " before persisting it; the durable state is "
               + durable);
     }
   }
@@ -91,7 +91,7 @@ public final class VoteRules implements ProtocolInvariant {
     NodeId other = votes.putIfAbsent(new Vote(voter, term), candidate);
     Check.that(
         other == null || other.equals(candidate),
-        "%s, who voted for %s before, votes again in the same term",
+        "%s voted twice; its first vote was for %s",
         voter + " in term " + term,
         "" + other);
   }

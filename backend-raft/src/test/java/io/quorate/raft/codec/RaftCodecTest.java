@@ -36,7 +36,7 @@ import io.quorate.sim.contract.CodecContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages as bytes: there and back, and as earlier releases wrote them. */
+/** Tests message round trips and compatibility with the encoding of earlier releases. */
 final class RaftCodecTest implements CodecContract<RaftMessage> {
   private final RaftCodec codec = new RaftCodec();
 
@@ -92,7 +92,7 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
     };
   }
 
-  /** A damaged entry, a hole, and an entry of a later term than the sender's are refused. */
+  /** Decoding rejects a corrupt entry, a gap, and an entry from a later term than the sender's. */
   @Test
   void entriesAreChecked() {
     byte[] damaged = entries().get(1).frame().clone();
@@ -103,7 +103,7 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
     assertRefused(new Append(2, 3, 2, null, 0, 0, 0, entries()), "");
   }
 
-  /** Attachments where none belong, and chunks beyond the end, are refused. */
+  /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */
   @Test
   void attachmentsAreChecked() {
     WireMessage ok = codec.encode(new AppendOk(1, 1, 1));

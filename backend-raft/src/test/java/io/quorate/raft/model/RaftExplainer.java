@@ -20,7 +20,7 @@ import io.quorate.sim.refinement.Chain;
 import io.quorate.sim.refinement.StepEffects;
 import org.jspecify.annotations.Nullable;
 
-/** Explains each step of each replica of one group by actions of the specification. */
+/** Maps each step of a simulated replica to actions of the specification. */
 final class RaftExplainer extends LogExplainer<Specification> {
 
   RaftExplainer() {
@@ -49,7 +49,7 @@ final class RaftExplainer extends LogExplainer<Specification> {
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
-      specification.advanceCommit(node, seen.committed()); // what it appends may rest on that
+      specification.advanceCommit(node, seen.committed()); // appends may depend on this commit
     }
     seen.writes().forEach(write -> write(node, write));
     if (seen.committed() > replica.commit) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever simulated replicas do is a step that the specification of Raft allows. */
+/** Checks that the Raft specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
 
   RefinementTest() {
@@ -34,7 +34,7 @@ final class RefinementTest extends RefinementSuite {
         new SimBackend(
             "raft",
             random -> explained(new RaftBackend(RaftVariations.draw(random)), explainer),
-            Traits.REPAIRED_DISKS, // only with these members come and go
+            Traits.REPAIRED_DISKS, // required for membership changes
             List::of);
     return Simulation.of(backend).faults(FAULTS + ",members");
   }
@@ -72,7 +72,7 @@ final class RefinementTest extends RefinementSuite {
   static Stream<Arguments> aBrokenRuleIsNotExplained() {
     return Stream.of(
         arguments(
-            SourceMutant.named("commit what the own disk lacks")
+            SourceMutant.named("count the leader's entries before they are durable")
                 .replace(
                     "io.quorate.raft.protocol.Leadership",
                     "follower == null ? log.durable()",

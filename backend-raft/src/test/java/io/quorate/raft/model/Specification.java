@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code docs/protocol/models/Raft.tla}: its variables, and its actions as methods. An action that
- * is not allowed is thrown as a violation.
+ * A Java version of {@code docs/protocol/models/Raft.tla}, with one method per action. An action
+ * throws {@link InvariantViolation} if its precondition does not hold.
  */
 final class Specification {
 
-  /** One replica. */
+  /** The state of one replica. */
   static final class Replica {
     long term;
     @Nullable NodeId vote;
@@ -66,7 +66,7 @@ final class Specification {
   void startVote(NodeId node, long term) {
     Replica self = replica(node);
     allow(term == self.term + 1, node, "StartVote", "term " + term + " after " + self.term);
-    allow(self.log.members().isVoter(node), node, "StartVote", "it is no voter");
+    allow(self.log.members().isVoter(node), node, "StartVote", "not a voter");
     self.term = term;
     self.vote = node;
     self.leads = false;
@@ -85,16 +85,20 @@ final class Specification {
   void onRequestVote(NodeId node, NodeId candidate) {
     Replica self = replica(node);
     Chain offered = asked.get(new Ballot(self.term, candidate));
-    allow(offered != null, node, "OnRequestVote", candidate + " did not ask in " + self.term);
-    allow(self.vote == null, node, "OnRequestVote", "its vote belongs to " + self.vote);
+    allow(
+        offered != null,
+        node,
+        "OnRequestVote",
+        candidate + " requested no vote in term " + self.term);
+    allow(self.vote == null, node, "OnRequestVote", "already voted for " + self.vote);
     boolean covers =
         offered.epoch() > self.log.epoch()
             || (offered.epoch() == self.log.epoch() && offered.slot() >= self.log.slot());
-    allow(covers, node, "OnRequestVote", offered + " does not cover its " + self.log);
+    allow(covers, node, "OnRequestVote", offered + " is less up to date than its " + self.log);
     self.vote = candidate;
   }
 
-  /** A VoteReply arrives: the candidate counts it from now on. */
+  /** Records a vote that the candidate has received. */
   void hearVote(NodeId candidate, NodeId voter, long term) {
     votes.computeIfAbsent(new Ballot(term, candidate), ballot -> new HashSet<>()).add(voter);
   }
@@ -104,8 +108,16 @@ final class Specification {
     Set<NodeId> given = votes.getOrDefault(new Ballot(self.term, node), Set.of());
     boolean elected =
         self.log.members().quorumHolds(voter -> voter.equals(node) || given.contains(voter));
-    allow(node.equals(self.vote) && elected, node, "Lead", "term " + self.term + ", has " + given);
-    allow(leaders.putIfAbsent(self.term, node) == null, node, "Lead", "a term that was led");
+    allow(
+        node.equals(self.vote) && elected,
+        node,
+        "Lead",
+        "term " + self.term + ", votes from " + given);
+    allow(
+        leaders.putIfAbsent(self.term, node) == null,
+        node,
+        "Lead",
+        "the term already has a leader");
     self.leads = true;
     ledger.put(self.term, self.log);
     told.put(self.term, self.commit);
@@ -117,10 +129,12 @@ final class Specification {
 
   // ---- replication
 
-  /** A leader appends entries of its own term, and nothing else; others may have them at once. */
+  /**
+   * Appends entries of the leader's own term. Followers may receive them before they are durable.
+   */
   void onSubmitted(NodeId node, Chain longer) {
     Replica self = replica(node);
-    allow(self.leads, node, "OnSubmitted", "it does not lead");
+    allow(self.leads, node, "OnSubmitted", "not the leader");
     for (Chain added = longer; !added.equals(self.log); added = before(added)) {
       allow(added.epoch() == self.term, node, "OnSubmitted", added);
       if (!before(added).members().equals(added.members())) {
@@ -134,20 +148,20 @@ final class Specification {
   private void configure(NodeId node, Chain before, Chain added) {
     Replica self = replica(node);
     Chain committed = self.log.upTo(self.commit);
-    boolean first = before.slot() == 0; // the founders, as the first leader writes them down
+    boolean first = before.slot() == 0; // the first leader records the initial configuration
     allow(
         first || committed.epoch() == self.term,
         node,
         "Configure",
-        "nothing of its term committed");
+        "no entry of this term is committed");
     allow(
         first || committed.members().equals(before.members()),
         node,
         "Configure",
         "the last change is not committed");
     boolean overlap =
-        !before.members().isJoint() || !added.members().isJoint() || first; // one after the other
-    allow(overlap, node, "Configure", "a second change within one");
+        !before.members().isJoint() || !added.members().isJoint() || first; // one change at a time
+    allow(overlap, node, "Configure", "another membership change is in progress");
   }
 
   private Chain before(Chain added) {
@@ -155,7 +169,7 @@ final class Specification {
     return before == null ? empty : before;
   }
 
-  /** Entries of the leader's log are taken; only what conflicts with them gives way. */
+  /** Appends the leader's entries on a follower, which may truncate only conflicting entries. */
   void onAppend(NodeId node, Chain merged) {
     Replica self = replica(node);
     Chain leaders = ledger.get(self.term);
@@ -163,26 +177,26 @@ final class Specification {
         !self.leads && leaders != null && merged.begins(leaders),
         node,
         "OnAppend",
-        merged + " is not of the leader of term " + self.term);
-    allow(!merged.begins(self.log), node, "OnAppend", "it forgets what does not conflict");
+        merged + " is not a prefix of the leader's log in term " + self.term);
+    allow(!merged.begins(self.log), node, "OnAppend", "truncates entries that do not conflict");
     self.log = merged;
   }
 
-  /** So much is on the disk. */
+  /** Records the log that is now durable. */
   void onPersisted(NodeId node, Chain log) {
     replica(node).durable = log;
   }
 
-  /** What an AppendOk says when it leaves. */
+  /** Checks that an outgoing AppendOk covers only durable entries of the leader's log. */
   void acknowledge(NodeId node, long match, Chain onDisk) {
     Replica self = replica(node);
     Chain leaders = ledger.get(self.term);
     boolean agrees =
         leaders != null && match <= onDisk.slot() && onDisk.upTo(match).begins(leaders);
-    allow(agrees, node, "acknowledge slot " + match, "its disk has the " + onDisk);
+    allow(agrees, node, "acknowledge slot " + match, "only this is durable: " + onDisk);
   }
 
-  /** An AppendOk arrives: the leader counts it from now on. */
+  /** Records an AppendOk that the leader has received. */
   void hearMatch(NodeId leader, NodeId follower, long term, long match) {
     acked
         .computeIfAbsent(new Ballot(term, leader), ballot -> new HashMap<>())
@@ -193,9 +207,12 @@ final class Specification {
     Replica self = replica(node);
     Map<NodeId, Long> matches = acked.getOrDefault(new Ballot(self.term, node), Map.of());
     Chain reached = self.log.upTo(slot);
-    allow(reached.slot() == slot, node, "AdvanceCommit", "it has no slot " + slot);
+    allow(reached.slot() == slot, node, "AdvanceCommit", "the log has no slot " + slot);
     allow(
-        reached.epoch() == self.term, node, "AdvanceCommit", "slot " + slot + " is of " + reached);
+        reached.epoch() == self.term,
+        node,
+        "AdvanceCommit",
+        "slot " + slot + " is from an earlier term: " + reached);
     boolean durable =
         self.log
             .members()
@@ -203,16 +220,16 @@ final class Specification {
                 voter.equals(node)
                     ? self.durable.slot() >= slot
                     : matches.getOrDefault(voter, 0L) >= slot);
-    allow(durable, node, "AdvanceCommit", "slot " + slot + ", acknowledged are " + matches);
+    allow(durable, node, "AdvanceCommit", "slot " + slot + ", match indexes " + matches);
     self.commit = slot;
     told.put(self.term, slot);
     if (slot > decided.slot()) {
-      allow(decided.begins(reached), node, "AdvanceCommit", "something else was decided");
+      allow(decided.begins(reached), node, "AdvanceCommit", "conflicts with the committed log");
       decided = reached;
     }
   }
 
-  /** A follower learns of a commit, of a part of its log that is its leader's. */
+  /** Advances a follower's commit slot, within the prefix that matches the leader's log. */
   void learnCommit(NodeId node, long slot) {
     Replica self = replica(node);
     Chain leaders = ledger.get(self.term);
@@ -221,23 +238,24 @@ final class Specification {
             && self.log.slot() >= slot
             && self.log.upTo(slot).begins(leaders)
             && told.getOrDefault(self.term, 0L) >= slot;
-    allow(proven, node, "commit slot " + slot, "told was " + told.get(self.term));
+    allow(
+        proven, node, "commit slot " + slot, "the leader's commit slot is " + told.get(self.term));
     self.commit = slot;
   }
 
   // ---- snapshots and restarts
 
-  /** A snapshot is a part of the committed log; what follows it here stays if it matches. */
+  /** Installs a snapshot of a committed prefix. Later entries are kept if the log matches it. */
   void beginBehind(NodeId node, Chain snapshot) {
     Replica self = replica(node);
-    allow(snapshot.begins(decided), node, "begin behind a snapshot", snapshot + " is not decided");
+    allow(snapshot.begins(decided), node, "install a snapshot", snapshot + " is not decided");
     if (!snapshot.begins(self.log)) {
       self.log = snapshot;
     }
     self.commit = Math.max(self.commit, snapshot.slot());
   }
 
-  /** What was durable is what is left. */
+  /** Resets a replica to its durable state. */
   void restart(NodeId node, long term, @Nullable NodeId vote, Chain durable) {
     Replica self = replica(node);
     self.term = term;

@@ -10,7 +10,7 @@ import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Random seeds detect wrong outcomes and wrong events. The client is the same on all backends. */
+/** Checks that random simulations detect client mutants. All backends share the same client. */
 @Tag("full")
 final class ClientMutantsTest implements MutantSuite {
   private static final String APPLIED = "was reported as not applied, but took effect";

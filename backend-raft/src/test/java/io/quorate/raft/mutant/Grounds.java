@@ -31,13 +31,13 @@ import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Worlds in which a broken rule is noticed: each says what was, in the world of a seed. */
+/** Simulations that detect mutants. Each maps a seed to a failure message, or null if it passes. */
 final class Grounds {
   private static final long MILLI = 1_000_000;
 
   private Grounds() {}
 
-  /** A group drawn from the seed under faults drawn from the seed. */
+  /** Runs a random configuration under random faults. */
   static final class Swarm implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(SimulatedRaft.backend()).time(Duration.ofSeconds(6));
@@ -48,7 +48,7 @@ final class Grounds {
     }
   }
 
-  /** One hard change of leaders after the other, in a group drawn from the seed. */
+  /** Forces repeated leader changes in a randomly configured group. */
   static final class Takeovers implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(RaftWorlds.swarm()).time(Duration.ofSeconds(60)).faults("takeover");
@@ -59,7 +59,7 @@ final class Grounds {
     }
   }
 
-  /** A leader that the others cannot reach, while clients that mostly read still reach it. */
+  /** Isolates the leader from its peers while read-heavy clients can still reach it. */
   static final class LostLeader implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -77,7 +77,9 @@ final class Grounds {
     }
   }
 
-  /** Figure 8 of the paper, as learners are shown it; the seed decides who is elected. */
+  /**
+   * Runs the sample scenario for Figure 8 of the paper. The seed determines the elected leaders.
+   */
   static final class FigureEight implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -94,7 +96,7 @@ final class Grounds {
     }
   }
 
-  /** Two copies of a committed entry are damaged, and whoever has none is asked, too. */
+  /** Corrupts both copies of a committed entry that the third replica never received. */
   static final class DamagedTwice implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -104,7 +106,7 @@ final class Grounds {
       SimNode late = s.follower(1);
       s.crash(late);
       s.puts(1, 1, 0);
-      s.run(Duration.ofMillis(20)); // before the disks have a note that it is committed
+      s.run(Duration.ofMillis(20)); // before the commit marker is persisted
       long slot = s.leader().disk().lastSlot();
       for (SimNode node : s.cluster().nodes()) {
         if (node != late) {
@@ -118,7 +120,7 @@ final class Grounds {
     }
   }
 
-  /** The power of the only follower fails inside its syncs, or inside what leaves after them. */
+  /** Crashes the only live follower during an fsync or the sends that follow it. */
   static final class DeathInSync implements LongFunction<@Nullable String> {
     private static final Duration SOON = Duration.ofSeconds(5);
 
@@ -132,7 +134,7 @@ final class Grounds {
         s.crash(absent);
         List<Pending> writes = new ArrayList<>();
         for (int effects = 1; effects <= 6; effects++) {
-          s.until(() -> s.cluster().leader() != null, SOON, "somebody leads");
+          s.until(() -> s.cluster().leader() != null, SOON, "a leader is elected");
           SimNode leader = s.leader();
           SimNode follower =
               s.cluster().nodes().stream()
@@ -155,7 +157,7 @@ final class Grounds {
     }
   }
 
-  /** Leadership that moves all the time, over links on which a message may be held up for long. */
+  /** Transfers leadership repeatedly over links with occasional long delays. */
   static final class Handovers implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -169,12 +171,12 @@ final class Grounds {
       String failure =
           new Ground(longLease, cluster, 20_000 * MILLI, workload(0.8, 200 * MILLI))
               .failure(seed, List.of());
-      // Other reads are not asked about here: these links hold messages up for longer than a bound.
+      // Check only lease reads: the link delays exceed the limit of bounded reads.
       return failure != null && failure.contains("Lease[") ? failure : null;
     }
   }
 
-  /** A group of a certain kind that lives for so long. */
+  /** The configuration, duration and workload of a simulation. */
   private record Ground(
       RaftConfig config, ClusterOptions cluster, long timeNanos, WorkloadOptions workload) {
 

@@ -7,7 +7,7 @@ import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 
-/** Rules without which Raft, or what the runtime adds to it, is wrong; each is broken by itself. */
+/** Mutants that each break one rule of Raft or of the shared runtime. */
 final class RaftMutants {
   private static final String REPLICA = "io.quorate.raft.protocol.RaftReplica";
   private static final String LEADERSHIP = "io.quorate.raft.protocol.Leadership";
@@ -26,25 +26,25 @@ final class RaftMutants {
 
   private RaftMutants() {}
 
-  /** Sessions end by silence, though nobody listened. */
+  /** Sessions expire while the leader is paused and cannot receive keep-alives. */
   static SourceMutant deafLeader() {
-    return SourceMutant.named("take a stop of the leader for silence of its clients")
+    return SourceMutant.named("count a leader pause as client inactivity")
         .replace(
             "io.quorate.core.runtime.loop.SessionExpirer",
             "time.at(apply.timeFloorNanos(), nowNanos) - unheardNanos",
             "time.at(apply.timeFloorNanos(), nowNanos)");
   }
 
-  /** A replica campaigns among the voters of before, though its log names others. */
+  /** A replica campaigns with a stale configuration because the latest one is corrupt. */
   static SourceMutant votersUnread() {
     return SourceMutant.named(
             "campaign among old voters (rule: Know the voters before you campaign)")
         .replace(ELECTIONS, "log.membersUnread()", "false");
   }
 
-  /** A candidate with a slow disk gives up before anybody could answer. */
+  /** A candidate with a slow disk times out before any voter can reply. */
   static SourceMutant timeoutBeforeOwnVote() {
-    return SourceMutant.named("count the sync of the own vote against the voters")
+    return SourceMutant.named("include the candidate's fsync in the election timeout")
         .replace(
             ELECTIONS,
             "open.count(state.self(), true);\n"
@@ -52,25 +52,25 @@ final class RaftMutants {
             "open.count(state.self(), true);");
   }
 
-  /** The clock is read first, and then taken for the time of whatever has arrived meanwhile. */
+  /** The clock is read before the queues are drained, so new inputs get a stale timestamp. */
   static SourceMutant clockBeforeQueues() {
-    return SourceMutant.named("read the clock before looking at the queues")
+    return SourceMutant.named("read the clock before draining the queues")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
 
-  /** Consensus time goes wherever the leader's wall clock is set. */
+  /** Consensus time jumps with the leader's wall clock. */
   static SourceMutant wallClockBelieved() {
-    return SourceMutant.named("believe a wall clock that jumps")
+    return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ");
   }
 
-  /** What a write holds back leaves before it. */
+  /** Acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
         .replace(APPENDS, "log.release(new Outgoing(from, ok(", "out.send(new Outgoing(from, ok(");
@@ -82,19 +82,19 @@ final class RaftMutants {
         .replace(ELECTIONS, "given != null && !given.equals(from)", "given == from");
   }
 
-  /** Paper, §5.4.1: a leader lacks what was committed. */
+  /** Paper, §5.4.1: a candidate that lacks committed entries can be elected. */
   static SourceMutant votesForShorterLogs() {
     return SourceMutant.named("vote for a shorter log")
         .replace(LOG, "return otherLastTerm > lastTerm()", "return otherLastTerm >= 0");
   }
 
-  /** Paper, §5.3: entries are put behind others than those that the leader has before them. */
+  /** Paper, §5.3: a follower appends entries without checking the term of the previous entry. */
   static SourceMutant previousUnchecked() {
-    return SourceMutant.named("append without comparing what is before")
+    return SourceMutant.named("skip the log consistency check")
         .replace(APPENDS, "!log.matches(prev, message.prevTerm())", "!log.has(prev)");
   }
 
-  /** Paper, §5.3: what another leader left is taken for the entry of this one. */
+  /** Paper, §5.3: a follower keeps a conflicting entry from an earlier leader. */
   static SourceMutant conflictsKept() {
     return SourceMutant.named("keep entries that conflict")
         .replace(
@@ -103,16 +103,16 @@ final class RaftMutants {
             "if (log.termAt(slot) <= entry.epoch()) {");
   }
 
-  /** Paper, §5.3: the leader's commit is applied to entries of which it did not speak. */
+  /** Paper, §5.3: a follower commits entries that the leader's message has not verified. */
   static SourceMutant commitBeyondMessage() {
-    return SourceMutant.named("commit beyond what the message proves")
+    return SourceMutant.named("commit past the last verified entry")
         .replace(
             APPENDS,
             "Math.min(message.commit(), through)",
             "Math.min(message.commit(), log.last())");
   }
 
-  /** Paper, §5.3: the largest value that a majority has reached is one too large. */
+  /** Paper, §5.3: an entry is committed when only a minority has it. */
   static SourceMutant minorityCommits() {
     return SourceMutant.named("commit on a minority")
         .replace(
@@ -121,7 +121,7 @@ final class RaftMutants {
             "return ascending[Math.min(n - 1, n / 2 + 1)];");
   }
 
-  /** Paper, §5.3: a short append takes away what is behind it, though it may be an old one. */
+  /** Paper, §5.3: a delayed append truncates later entries that do not conflict. */
   static SourceMutant truncateOnShortAppend() {
     return SourceMutant.named("truncate on a short append (rule: Truncate only what conflicts)")
         .replace(
@@ -145,13 +145,13 @@ final class RaftMutants {
         .replace(ROUNDS, "private boolean servable;", "private boolean servable = true;");
   }
 
-  /** A command that is logged again is executed again. */
+  /** A retried command is executed twice. */
   static SourceMutant noDedupe() {
-    return SourceMutant.named("drop dedupe at apply")
+    return SourceMutant.named("skip deduplication on apply")
         .replace(SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
   }
 
-  /** A bounded read is served however long nothing was heard. */
+  /** A bounded read is served regardless of how stale the replica is. */
   static SourceMutant boundedWithoutBound() {
     return SourceMutant.named("serve a bounded read without its bound")
         .replace(
@@ -160,37 +160,37 @@ final class RaftMutants {
             "bounded.maxStaleness().toNanos();");
   }
 
-  /** A local read is served before what the client has already seen is applied. */
+  /** A local read is served before the client's minimum index is applied. */
   static SourceMutant localBeforeIndex() {
     return SourceMutant.named("serve a local read before its index")
         .replace(DOOR, "local.minIndex()", "0");
   }
 
-  /** A snapshot brings no sessions. */
+  /** Restoring a snapshot drops the client sessions. */
   static SourceMutant sessionsLost() {
     return SourceMutant.named("lose sessions in a snapshot")
         .replace(
             EXECUTOR, "sessions = restored;", "sessions = new SessionTable(restored.limits());");
   }
 
-  /** Sync and release are one event of the simulator: shown only by a death between them. */
+  /** Messages are sent before the fsync. Only a crash between the two reveals this. */
   static SourceMutant releaseBeforeSync() {
-    return SourceMutant.named("release before sync (rule: Promise only what is durable)")
+    return SourceMutant.named("send messages before fsync (rule: Promise only what is durable)")
         .replace(
             WRITER, "    store.write(group);\n", "    sender.flush();\n    store.write(group);\n");
   }
 
-  /** A second restart finds a log that is long enough for the marker beside it. */
+  /** The recovery state is not persisted, so a second restart skips recovery. */
   static SourceMutant recoveryForgotten() {
     return SourceMutant.named(
-            "forget at a restart what is to be recovered (rule: Vote only with a whole log)")
+            "lose the recovery state on restart (rule: Vote only with a whole log)")
         .replace(
             LOG,
             "new HardState(term, votedFor, memory).encode()",
             "new HardState(term, votedFor).encode()");
   }
 
-  /** Entries that a lost truncation has revived count as committed. */
+  /** Truncated entries that reappear after lost writes are treated as committed. */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
             "trust the commit marker after a lost tail (rule: Trust no description of a log that"
@@ -206,14 +206,14 @@ final class RaftMutants {
         .replace(LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
   }
 
-  /** §5.4.3: what was committed before a restart counts for nothing after it. */
+  /** §5.4.3: entries committed before a restart can be truncated after it. */
   static SourceMutant commitsForgotten() {
     return SourceMutant.named(
-            "forget at a restart what is committed (rule: Remember what is committed)")
+            "forget the commit slot on restart (rule: Remember what is committed)")
         .replace(ENTRIES, "return Math.max(commit, committedBefore);", "return commit;");
   }
 
-  /** Needs two candidates of one term, and a voter that restarts between their questions. */
+  /** A vote is sent before it is durable, so a voter that restarts can vote twice in a term. */
   static SourceMutant voteBeforePersist() {
     return SourceMutant.named("vote before persist (rule: Promise only what is durable)")
         .replace(
@@ -222,7 +222,7 @@ final class RaftMutants {
             "out.send(new Outgoing(from, new VoteReply(");
   }
 
-  /** §5.2: a vote in a term that the voter knew already is not written. */
+  /** §5.2: a vote is not persisted unless the term changes too. */
   static SourceMutant voteNotWritten() {
     return SourceMutant.named("forget a vote in a known term (rule: Promise only what is durable)")
         .replace(
@@ -231,43 +231,49 @@ final class RaftMutants {
             "      votedFor = candidate;");
   }
 
-  /** Dissertation, §6.4: a read is served by a round that had begun before it came. */
+  /**
+   * Dissertation, §6.4: a read is confirmed by a heartbeat round that started before it arrived.
+   */
   static SourceMutant joinedRound() {
     return SourceMutant.named(
-            "join a round that is under way (rule: Serve a read by a later round)")
+            "confirm a read with a round already in flight (rule: Serve a read by a later round)")
         .replace(
             ROUNDS,
             "queued.add(new Waiting(null, readId));",
             "(flying.isEmpty() ? queued : flying).add(new Waiting(null, readId));");
   }
 
-  /** Needs the scene of figure 8 of the paper: elections that follow closely on each other. */
+  /** Entries of earlier terms are committed by counting replicas (Figure 8 of the paper). */
   static SourceMutant oldTermsCounted() {
     return RuleMutants.without(Rule.OWN_TERM);
   }
 
-  /** Needs a leader that was replaced without noticing, and clients that still ask it. */
+  /** A deposed leader serves reads without confirming its leadership. */
   static SourceMutant readWithoutRound() {
-    return SourceMutant.named("serve a read without a round (rule: Serve a read by a later round)")
+    return SourceMutant.named(
+            "serve a read without a heartbeat round (rule: Serve a read by a later round)")
         .replace(
             ROUNDS,
             "case ReadConsistency.Linearizable linearizable -> false;",
             "case ReadConsistency.Linearizable linearizable -> true;");
   }
 
-  /** Needs an entry that is damaged on more than one disk, and a replica that never had it. */
+  /**
+   * A corrupt entry is reported as absent. Detecting this takes two corrupt copies and a replica
+   * that never had the entry.
+   */
   static SourceMutant damageDenied() {
     return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged entry)")
         .replace(LENDER, "answer.damaged().add(wanted);", "answer.absent().add(wanted);");
   }
 
-  /** A leader whose disk is full leads on, though others have room. */
+  /** A leader with a full disk stays leader although its followers have free space. */
   static SourceMutant fullLeaderStays() {
-    return SourceMutant.named("lead on with a full disk")
+    return SourceMutant.named("keep leading with a full disk")
         .replace(FULL_DISKS, "return enough && full.contains(self);", "return false;");
   }
 
-  /** Needs a successor that is elected, and serves, before the old leader hears of it. */
+  /** The old leader serves lease reads until it learns that its successor was elected. */
   static SourceMutant leaseKeptAcrossTransfer() {
     return SourceMutant.named("keep a lease across transfer (rule: Drop the lease with a handover)")
         .replace("io.quorate.core.quorum.LeaderDuties", "rounds.forfeitLease();", "");
@@ -279,9 +285,11 @@ final class RaftMutants {
         .replace(ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
   }
 
-  /** A restarted follower dates a heartbeat by the repetition of an earlier echo. */
+  /**
+   * A restarted follower underestimates a heartbeat's age, because it echoes the same round twice.
+   */
   static SourceMutant echoFromBeforeRestart() {
-    return SourceMutant.named("date a bounded read by the first round after a restart")
+    return SourceMutant.named("measure staleness from the first round after a restart")
         .replace("io.quorate.core.quorum.RoundEchoes", "round > firstRound && ", "");
   }
 
@@ -338,16 +346,16 @@ final class RaftMutants {
         .replace(ELECTIONS, "reply.nonce() != 0 && reply.nonce() != nonce", "false");
   }
 
-  /** A member that comes back without its memory is taken for the one it was. */
+  /** A member that has lost its data rejoins without being detected. */
   static SourceMutant greetingUnheard() {
-    return SourceMutant.named("do not look at the greeting")
+    return SourceMutant.named("skip the handshake check")
         .replace(
             "io.quorate.core.group.peers.Recollection",
             "if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {",
             "if (who != null) {");
   }
 
-  /** Dissertation, §4.3: while both decide, the old voters are passed over. */
+  /** Dissertation, §4.3: joint consensus ignores the old voters. */
   static SourceMutant oldVotersNotAsked() {
     return SourceMutant.named("do not ask the old voters (rule: Ask old and new voters)")
         .replace(
@@ -360,7 +368,7 @@ final class RaftMutants {
             "majorityHolds(next, holds)");
   }
 
-  /** Dissertation, §4.3: the same with the new ones. */
+  /** Dissertation, §4.3: joint consensus ignores the new voters. */
   static SourceMutant newVotersNotAsked() {
     return SourceMutant.named("do not ask the new voters (rule: Ask old and new voters)")
         .replace(
@@ -369,13 +377,13 @@ final class RaftMutants {
             "return isJoint() ? majorityReached(last, valueOf) : reached;");
   }
 
-  /** Dissertation, §4.1: a configuration counts only where it is known to be committed. */
+  /** Dissertation, §4.1: a configuration takes effect only once it is known to be committed. */
   static SourceMutant configuredAtApply() {
     String latest = "return log.configurations().current();";
     String applied = "return log.configurations().at(log.commit()).configuration();";
     return SourceMutant.named(
-            "take up a configuration when it is applied (rule: Obey the latest configuration in the"
-                + " log)")
+            "use a configuration only after it is committed (rule: Obey the latest configuration in"
+                + " the log)")
         .replace(LEADERSHIP, latest, applied)
         .replace(ELECTIONS, latest, applied)
         .replace(
@@ -385,7 +393,7 @@ final class RaftMutants {
         .replace(MemberMutants.GREETING, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
   }
 
-  /** Dissertation, §4.1: a leader changes the members before it knows what is committed. */
+  /** Dissertation, §4.1: a leader changes the membership before it commits an entry of its term. */
   static SourceMutant changedBeforeFirstEntry() {
     return SourceMutant.named(
             "change the members before the term's first entry (rule: Commit an entry of your term"
@@ -396,18 +404,22 @@ final class RaftMutants {
             "members.refusal(wanted, !transfer.isRunning(), now)");
   }
 
-  /** Dissertation, §4.2.3: whoever misses the leader, as a removed replica does, deposes it. */
+  /**
+   * Dissertation, §4.2.3: a replica that gets no heartbeats, such as a removed one, deposes the
+   * leader.
+   */
   static SourceMutant strangersRaiseTerms() {
     return SourceMutant.named(
-            "take the term of a removed replica (rule: Refuse candidates while the leader is"
+            "adopt the term of a removed replica (rule: Refuse candidates while the leader is"
                 + " heard)")
         .replace(ELECTIONS, "return !question.transfer()", "return false");
   }
 
-  /** A leader minds a damaged entry only if its own state machine needs it. */
+  /** A leader ignores a corrupt entry that only its followers need. */
   static SourceMutant onlyOwnNeeds() {
     return SourceMutant.named(
-            "feed nobody until the next snapshot (rule: Let another lead who has what is needed)")
+            "stall followers until the next snapshot (rule: Let another lead who has what is"
+                + " needed)")
         .replace(REPLICA, "unneeded(now), now", "applied, now");
   }
 }

@@ -26,7 +26,7 @@ import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Each rule of Raft is missed by somebody. */
+/** Checks that a test or the simulator detects each Raft mutant. */
 @Tag("full")
 final class RaftMutantsTest implements MutantSuite {
   @Override
@@ -41,12 +41,12 @@ final class RaftMutantsTest implements MutantSuite {
             MemberMutants.cutBehindSentSnapshot(),
             SnapshotTest.class,
             "theLogBehindASentSnapshotIsKept",
-            "what n3 needs next"),
+            "first retained slot"),
         story(
             MemberMutants.snapshotNamesNobody(),
             RepairTest.class,
             "aSnapshotNamesTheMembersOfADamagedEntry",
-            "the members of the snapshot"),
+            "members after the snapshot"),
         member(
             MemberMutants.learnersVote(),
             "learnersHaveNoVote",
@@ -76,7 +76,7 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.timeoutBeforeOwnVote(),
             ElectionTest.class,
             "aSlowDiskLeavesTheVotersTheirTime",
-            "the time of the voters"),
+            "remaining election timeout"),
         story(
             RaftMutants.voteDuringLease(),
             LeaseVoteTest.class,
@@ -209,8 +209,8 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.releaseBeforeSync(),
             new Worlds(Grounds.DeathInSync.class, 7, 1),
             "that is not durable on a quorum of n1, n2, n3"),
-        takeover(RaftMutants.voteBeforePersist(), 1, "but would forget it"),
-        takeover(RaftMutants.voteNotWritten(), 2, "but would forget it"),
+        takeover(RaftMutants.voteBeforePersist(), 1, "before persisting it"),
+        takeover(RaftMutants.voteNotWritten(), 2, "before persisting it"),
         takeover(RaftMutants.joinedRound(), 4, "stale read"),
         new MutantCase(
             RaftMutants.oldTermsCounted(),

@@ -13,7 +13,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 
-/** Raft for the simulator, with leases on and with bounds so small that they are met. */
+/** Creates Raft backends with leases enabled and limits small enough for a simulation to reach. */
 final class SimulatedRaft {
   private SimulatedRaft() {}
 

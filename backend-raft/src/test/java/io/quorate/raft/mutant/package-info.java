@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Breaks the rules of Raft one at a time; the simulator has to notice. */
+/** Mutation tests: each mutant breaks one Raft rule, and a test or the simulator must detect it. */
 @NullMarked
 package io.quorate.raft.mutant;
 

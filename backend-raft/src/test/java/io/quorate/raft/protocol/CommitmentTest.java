@@ -14,17 +14,17 @@ import io.quorate.raft.message.RaftMessage.AppendReject;
 import io.quorate.raft.message.RaftMessage.VoteReply;
 import org.junit.jupiter.api.Test;
 
-/** When an entry is committed: paper §5.3, §5.4.2 and Figure 8; dissertation §10.2.1. */
+/** Tests the commit rules (paper §5.3, §5.4.2 and Figure 8; dissertation §10.2.1). */
 class CommitmentTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final NodeId N5 = NodeId.of("n5");
 
-  /** Paper §5.3: committed once it is durable on a majority. */
+  /** Paper §5.3: an entry is committed once it is durable on a majority. */
   @Test
   void majorityOfDisksCommits() {
     Fixture leader = Fixture.ofGroup(5).start().lead().persist();
     leader.acknowledge(N2, 2);
-    assertThat(leader.out().commits).as("two of five").isEmpty();
+    assertThat(leader.out().commits).as("two of five is not a majority").isEmpty();
     leader.acknowledge(N4, 1);
     assertThat(leader.out().commits).containsExactly(1L);
     leader.acknowledge(N5, 2);
@@ -41,7 +41,10 @@ class CommitmentTest {
     assertThat(leader.out().commits).containsExactly(2L);
   }
 
-  /** Dissertation §10.2.1: a majority of others commits what the leader's own disk lacks. */
+  /**
+   * Dissertation §10.2.1: a majority of followers can commit an entry before the leader has
+   * persisted it.
+   */
   @Test
   void majorityOfOthersCommitsWithoutTheOwnDisk() {
     Fixture leader = Fixture.ofThree().start().lead();
@@ -50,7 +53,9 @@ class CommitmentTest {
     assertThat(leader.status().durableSlot()).isZero();
   }
 
-  /** Acknowledgements are cumulative: overtaken and repeated ones take nothing back. */
+  /**
+   * Acknowledgements are cumulative, so reordered or duplicate ones never lower the match index.
+   */
   @Test
   void matchNeverGoesBack() {
     Fixture leader = Fixture.ofThree().start().lead().persist().acknowledge(N2, 2);
@@ -59,21 +64,23 @@ class CommitmentTest {
     assertThat(leader.status().peers().get(0).matchSlot()).isEqualTo(2);
   }
 
-  /** Paper §5.4.2: entries of earlier terms are not committed by counting them. */
+  /** Paper §5.4.2: entries of earlier terms are not committed by counting replicas. */
   @Test
   void earlierTermsAreNotCounted() {
     Fixture leader = Fixture.ofThree().log(1, 2).hardState(3, null).start().lead().persist();
     assertThat(leader.status().epoch()).isEqualTo(4);
     leader.acknowledge(N2, 2).acknowledge(N3, 2);
-    assertThat(leader.out().commits).as("slot 2 of term 2 is everywhere").isEmpty();
+    assertThat(leader.out().commits).as("slot 2 is replicated but from an earlier term").isEmpty();
     leader.acknowledge(N2, 3);
-    assertThat(leader.out().commits).as("slot 3 of term 4 commits all before").containsExactly(3L);
+    assertThat(leader.out().commits)
+        .as("committing slot 3 also commits earlier slots")
+        .containsExactly(3L);
   }
 
   /**
-   * Paper Figure 8, as S1 sees it: (a) leader of term 2 with slot 2 on a minority; (c) leader
-   * again, in term 4, slot 2 now on a majority but not committed; so (d) S5, elected by S2, S3 and
-   * S4 with an entry of term 3, may overwrite it.
+   * Paper Figure 8, on S1. (a) As leader of term 2, it replicates slot 2 to a minority. (c) As
+   * leader of term 4, it replicates slot 2 to a majority but does not commit it. (d) S5, elected by
+   * S2, S3 and S4, may therefore overwrite it with an entry of term 3.
    */
   @Test
   void figure8EntryOnAMajorityMayStillBeOverwritten() {
@@ -87,8 +94,8 @@ class CommitmentTest {
   }
 
   /**
-   * Paper Figure 8 (e): had S1 committed an entry of term 4, whoever has it denies S5 its vote, so
-   * that S5 cannot win.
+   * Paper Figure 8 (e): once S1 commits an entry of term 4, every replica with that entry rejects
+   * S5, so S5 cannot win.
    */
   @Test
   void figure8EntryOfTheOwnTermProtectsThoseBefore() {
@@ -100,7 +107,7 @@ class CommitmentTest {
     assertThat(s2.lastTo(N5, VoteReply.class).granted()).isFalse();
   }
 
-  /** Paper §5.4.3: a new leader appends behind the entries of its predecessor, and keeps them. */
+  /** Paper §5.4.3: a new leader keeps its predecessor's entries and appends after them. */
   @Test
   void leaderNeverRewritesItsOwnLog() {
     Fixture leader = Fixture.ofThree().log(1, 2).start().lead().persist();
@@ -109,7 +116,7 @@ class CommitmentTest {
     assertThat(leader.out().writes).allSatisfy(w -> assertThat(w.truncateFrom()).isZero());
   }
 
-  /** A group of four needs three disks. */
+  /** A group of four needs three durable copies. */
   @Test
   void evenGroupsNeedMoreThanHalf() {
     Fixture leader = Fixture.ofGroup(4).start().lead().persist();

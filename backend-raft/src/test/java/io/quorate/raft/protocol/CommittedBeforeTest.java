@@ -12,9 +12,9 @@ import io.quorate.core.log.DurableWrite;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a replica knew to be committed before it restarted. */
+/** Tests that the persisted commit marker protects committed entries across restarts. */
 public final class CommittedBeforeTest {
-  /** What was known to be committed stays so after a restart, though nothing is applied yet. */
+  /** Committed entries stay protected after a restart, even before they are applied again. */
   @Test
   public void committedEntriesAreNotTruncatedAfterARestartEither() {
     Fixture follower = Fixture.ofThree().log(1, 1, 1).start();
@@ -33,7 +33,7 @@ public final class CommittedBeforeTest {
     assertThat(other.status().lastSlot()).isEqualTo(3);
   }
 
-  /** A log that ends before what was noted as committed has lost its end. */
+  /** A log that ends before the commit marker has lost its tail. */
   @Test
   public void committedEntriesThatAreGoneMakeTheEndUncertain() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).start();

@@ -18,7 +18,7 @@ import io.quorate.raft.message.RaftMessage.PreVote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The configuration as an entry of the log: dissertation §4.1; majorities, paper §5.2, §5.3. */
+/** Tests configuration entries in the log (dissertation §4.1; paper §5.2, §5.3). */
 class ConfigurationTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final NodeId N5 = NodeId.of("n5");
@@ -26,7 +26,7 @@ class ConfigurationTest {
       Configuration.ofVoters(
           List.of(NodeId.of("n5"), NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"), N4));
 
-  /** The first leader writes the configuration into the log; later ones find it there. */
+  /** Only the first leader writes the initial configuration to the log. */
   @Test
   void firstLeaderRecordsTheConfiguration() {
     Fixture leader = Fixture.ofThree().start().lead();
@@ -49,7 +49,7 @@ class ConfigurationTest {
     assertThat(next.status().lastSlot()).isEqualTo(3);
   }
 
-  /** Dissertation §4.1: the latest configuration in the log counts, committed or not. */
+  /** Dissertation §4.1: the latest configuration in the log applies, even if it is uncommitted. */
   @Test
   void latestConfigurationInTheLogCounts() {
     Fixture replica = Fixture.ofThree().start();
@@ -61,7 +61,7 @@ class ConfigurationTest {
     assertThat(replica.sentTo(N5, PreVote.class)).hasSize(1);
   }
 
-  /** Dissertation §4.1: a configuration that is truncated stops counting. */
+  /** Dissertation §4.1: truncating a configuration entry restores the previous configuration. */
   @Test
   void truncationRollsTheConfigurationBack() {
     Fixture replica = Fixture.ofThree().start();
@@ -74,7 +74,6 @@ class ConfigurationTest {
     assertThat(replica.sentTo(N2, PreVote.class)).hasSize(1);
   }
 
-  /** A restart finds the configuration in the log again. */
   @Test
   void restartFindsTheConfiguration() {
     Fixture replica = Fixture.ofThree().start();
@@ -86,7 +85,7 @@ class ConfigurationTest {
     assertThat(replica.sentTo(N4, PreVote.class)).hasSize(1);
   }
 
-  /** Steps before a snapshot are replaced by the one that it names. */
+  /** A snapshot's configuration replaces all earlier configurations. */
   @Test
   void snapshotNamesTheConfiguration() {
     Configuration seat = Configuration.ofVoters(List.of(N2));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Terms and votes: paper §5.1, §5.2, §5.4.1; dissertation §4.2.3, §6.2, §6.4.1, §9.6. */
+/** Tests leader election (paper §5.1, §5.2, §5.4.1; dissertation §4.2.3, §6.2, §6.4.1, §9.6). */
 public class ElectionTest {
   private static final RaftConfig WITHOUT_PRE_VOTE =
       RaftConfig.defaults().with(new Safeguards(false, true, false, 0));
@@ -44,8 +44,8 @@ public class ElectionTest {
   }
 
   /**
-   * Paper §5.2: election timeouts are chosen randomly from an interval. It doubles, up to three
-   * times, while nobody answers in time: where answers are long under way, they come in the end.
+   * Paper §5.2: election timeouts are chosen randomly from an interval. The interval doubles, up to
+   * three times, after unanswered elections, so that slow replies eventually arrive in time.
    */
   @Test
   void timeoutsAreRandomWithinTheInterval() {
@@ -61,7 +61,7 @@ public class ElectionTest {
     assertThat(waits.stream().distinct().count()).isGreaterThan(90);
   }
 
-  /** Dissertation §9.6: a pre-candidate asks before it raises its term, and writes nothing. */
+  /** Dissertation §9.6: a pre-vote neither increments the term nor writes to disk. */
   @Test
   void preVoteChangesNothingDurable() {
     Fixture replica = Fixture.ofThree().log(1, 1, 2).start().tick();
@@ -72,7 +72,7 @@ public class ElectionTest {
     assertThat(replica.sentTo(N3, PreVote.class)).containsExactly(new PreVote(2, 3, 2));
   }
 
-  /** Paper §5.2, Figure 2: to begin an election, raise the term, vote for self, ask all others. */
+  /** Paper §5.2, Figure 2: a candidate increments its term, votes for itself and requests votes. */
   @Test
   void candidateAsksOnlyOnceItsTermAndVoteAreDurable() {
     Fixture replica = Fixture.ofThree().log(1, 1, 2).start().tick();
@@ -103,7 +103,7 @@ public class ElectionTest {
     assertThat(replica.out().roles.get(replica.out().roles.size() - 1).leader()).isEqualTo(N1);
   }
 
-  /** Nobody is asked before the own vote is durable; the time for their answers begins then. */
+  /** Vote requests wait for the candidate's fsync, so the election timer restarts after it. */
   @Test
   public void aSlowDiskLeavesTheVotersTheirTime() {
     Fixture replica = Fixture.ofThree().start().tick();
@@ -111,12 +111,14 @@ public class ElectionTest {
     replica.pass(replica.deadlineInNanos() / 1_000_000 - 1).persist();
     long left = replica.deadlineInNanos();
     assertThat(left)
-        .as("the time of the voters")
+        .as("remaining election timeout")
         .isGreaterThanOrEqualTo(RaftConfig.defaults().timing().electionTimeoutMin().toNanos());
-    assertThat(replica.persist().deadlineInNanos()).as("only once").isEqualTo(left);
+    assertThat(replica.persist().deadlineInNanos())
+        .as("the timer restarts only once")
+        .isEqualTo(left);
   }
 
-  /** Paper §5.2: a candidate that cannot win any more does not wait for the rest. */
+  /** Paper §5.2: a candidate steps down as soon as it can no longer win. */
   @Test
   void majorityOfRefusalsEndsTheElection() {
     Fixture replica = Fixture.ofThree().start().campaign();
@@ -134,7 +136,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, RequestVote.class).term()).isEqualTo(2);
   }
 
-  /** A candidate whose own vote is still being written has asked nobody, and waits. */
+  /** A candidate does not start another election while its own vote is still being written. */
   @Test
   void candidateWaitsForItsOwnDisk() {
     Fixture replica = Fixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().tick().tick();
@@ -145,7 +147,7 @@ public class ElectionTest {
     assertThat(replica.status().epoch()).isEqualTo(2);
   }
 
-  /** Dissertation §9.6: without a majority of pre-votes no term is spent. */
+  /** Dissertation §9.6: the term is not incremented without a majority of pre-votes. */
   @Test
   void refusedPreVoteSpendsNoTerm() {
     Fixture replica = Fixture.ofThree().start().tick();
@@ -154,14 +156,17 @@ public class ElectionTest {
     assertThat(replica.status().epoch()).isZero();
   }
 
-  /** Two lost their leader at the same instant, and one had heard it when the other one asked. */
+  /**
+   * Two followers time out together, and n2 rejects the first pre-vote because it still has a
+   * leader.
+   */
   @Test
   void ofEqualsWhoAskAtTheSameTimeTheFirstByNameGoesOn() {
     Fixture replica = Fixture.ofThree().log(1, 1).start().tick();
     replica.receive(N2, new PreVoteReply(1, 2, false)).forget();
     replica.receive(N2, preVote(1, 2, 1));
     assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isFalse();
-    assertThat(replica.sentTo(N2, PreVote.class)).as("once more").hasSize(1);
+    assertThat(replica.sentTo(N2, PreVote.class)).as("the pre-vote is resent").hasSize(1);
     replica.receive(N2, new PreVoteReply(1, 2, true));
     assertThat(replica.status().phase()).isEqualTo("candidate");
   }
@@ -175,7 +180,7 @@ public class ElectionTest {
     assertThat(replica.deadlineInNanos()).isGreaterThan(Duration.ofMillis(149).toNanos());
   }
 
-  /** Its own question may find no majority for want of connections: it must not block another. */
+  /** An old pre-candidate may be unable to reach a majority, so it must not block others. */
   @Test
   void whoAskedLongAgoInsistsNoMore() {
     Fixture replica = Fixture.ofThree().log(1, 1).start().tick().forget();
@@ -185,7 +190,7 @@ public class ElectionTest {
     assertThat(replica.status().phase()).isEqualTo("pre-candidate");
   }
 
-  /** Paper §5.2: a candidate returns to follower when a leader of its term speaks. */
+  /** Paper §5.2: a candidate becomes a follower when it discovers the leader of its term. */
   @Test
   void candidateYieldsToTheLeaderOfItsTerm() {
     Fixture replica = Fixture.ofThree().start().campaign();
@@ -193,7 +198,7 @@ public class ElectionTest {
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().leader()).isEqualTo(N3);
     replica.receive(N2, new VoteReply(1, true)).assertIgnored("VoteReply");
-    assertThat(replica.status().phase()).as("late votes elect nobody").isEqualTo("follower");
+    assertThat(replica.status().phase()).as("late votes are ignored").isEqualTo("follower");
   }
 
   /** Paper §5.2: a heartbeat resets the election timer. */
@@ -204,7 +209,7 @@ public class ElectionTest {
     assertThat(replica.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
   }
 
-  /** Paper §5.2, Figure 2: the vote leaves once it is durable. */
+  /** Paper §5.2, Figure 2: a vote is sent only after it is durable. */
   @Test
   void voteIsDurableBeforeItLeaves() {
     Fixture replica = Fixture.ofThree().start();
@@ -215,7 +220,7 @@ public class ElectionTest {
     assertThat(replica.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(1, true));
   }
 
-  /** Figure 2: a vote in a term that was entered before is written as well. */
+  /** Figure 2: a vote is persisted even if the term does not change. */
   @Test
   void voteInAKnownTermIsWritten() {
     Fixture replica = Fixture.ofThree().hardState(5, null).start();
@@ -224,7 +229,7 @@ public class ElectionTest {
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(5, false));
   }
 
-  /** Paper §5.2: at most one vote per term, first come, first served; repeated for the same one. */
+  /** Paper §5.2: only the first candidate of a term gets the vote, and may request it again. */
   @Test
   void oneVotePerTerm() {
     Fixture replica = Fixture.ofThree().start();
@@ -234,7 +239,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, VoteReply.class)).isEqualTo(new VoteReply(1, true));
   }
 
-  /** Figure 2: votedFor is persistent, so a restart does not free the vote. */
+  /** Figure 2: votedFor is persistent, so a restart does not allow a second vote. */
   @Test
   void voteSurvivesARestart() {
     Fixture replica = Fixture.ofThree().start();
@@ -261,7 +266,7 @@ public class ElectionTest {
     assertThat(asked.lastTo(N2, PreVoteReply.class).granted()).isEqualTo(granted);
   }
 
-  /** Paper §5.1: whoever sees a later term takes it, and stops leading. */
+  /** Paper §5.1: a leader that sees a later term adopts it and steps down. */
   @Test
   void leaderStepsDownForALaterTerm() {
     Fixture replica = Fixture.ofThree().start().leadAndCommit();
@@ -271,7 +276,9 @@ public class ElectionTest {
     assertThat(replica.out().writes.get(0).hardState()).isEqualTo(new HardState(7, null).encode());
   }
 
-  /** Paper §5.1: requests of an earlier term are refused, with the current one. */
+  /**
+   * Paper §5.1: a request with a stale term is rejected, and the reply carries the current term.
+   */
   @Test
   void earlierTermsAreTold() {
     Fixture replica = Fixture.ofThree().hardState(5, null).start();
@@ -285,7 +292,10 @@ public class ElectionTest {
     assertThat(replica.status().epoch()).isEqualTo(5);
   }
 
-  /** Dissertation §4.2.3: who heard the leader just now neither votes nor takes the term. */
+  /**
+   * Dissertation §4.2.3: a follower with an active leader neither votes nor adopts the candidate's
+   * term.
+   */
   @Test
   void disruptiveCandidateIsRefusedWhileTheLeaderIsHeard() {
     Fixture replica = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist().forget();
@@ -300,7 +310,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(9, true));
   }
 
-  /** Dissertation §4.2.3: a leader too refuses whoever does not hear it. */
+  /** Dissertation §4.2.3: the leader also rejects disruptive candidates. */
   @Test
   void leaderRefusesADisruptiveCandidate() {
     Fixture replica = Fixture.ofThree().start().leadAndCommit();
@@ -308,7 +318,10 @@ public class ElectionTest {
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
 
-  /** A replica with a later term that nobody votes for is freed: it tells the leader its term. */
+  /**
+   * A replica with a later term that cannot win an election rejoins by sending its term to the
+   * leader.
+   */
   @Test
   void replicaStuckWithALaterTermIsFreed() {
     Fixture replica = Fixture.ofThree().hardState(9, N1).start();
@@ -316,7 +329,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, StaleTerm.class).term()).isEqualTo(9);
   }
 
-  /** Dissertation §6.2: a leader that hears no majority for an election timeout steps down. */
+  /** Dissertation §6.2: a leader steps down if no majority responds within an election timeout. */
   @Test
   void leaderWithoutAMajorityStepsDown() {
     Fixture replica = Fixture.ofThree().start().leadAndCommit();
@@ -327,7 +340,7 @@ public class ElectionTest {
     assertThat(replica.status().leader()).isNull();
   }
 
-  /** Dissertation §6.2: one follower of two is enough to stay. */
+  /** Dissertation §6.2: in a group of three, one responsive follower keeps the leader in place. */
   @Test
   void leaderWithAMajorityStays() {
     Fixture replica = Fixture.ofThree().start().leadAndCommit();
@@ -348,7 +361,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, VoteReply.class).granted()).isTrue();
   }
 
-  /** A group of one elects itself at once, after the sync of its vote, and commits by its own. */
+  /** A single replica becomes leader as soon as its vote is durable, and commits on its own. */
   @Test
   void groupOfOneElectsItself() {
     Fixture replica = Fixture.ofGroup(1).start();
@@ -364,7 +377,7 @@ public class ElectionTest {
     assertThat(replica.out().commits).containsExactly(2L, 3L);
   }
 
-  /** Paper §8: a leader begins its term with an entry of its own. */
+  /** Paper §8: a leader starts its term with a no-op entry. */
   @Test
   void leaderBeginsWithAnEntryOfItsTerm() {
     Fixture replica = Fixture.ofThree().log(1, 2).start().lead();
@@ -374,7 +387,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, Append.class).entries()).hasSize(2);
   }
 
-  /** Messages of strangers and of no protocol of ours are dropped, and it is told. */
+  /** Unexpected messages and messages from unknown peers are dropped and traced. */
   @Test
   void strangersAreIgnored() {
     Fixture replica = Fixture.ofThree().start();

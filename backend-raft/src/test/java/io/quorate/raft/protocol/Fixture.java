@@ -42,12 +42,12 @@ final class Fixture extends CoreFixture<Fixture> {
     super(size);
   }
 
-  /** A replica of a group of this size that has never run. */
+  /** Creates a new replica in a group of the given size. */
   static Fixture ofGroup(int size) {
     return new Fixture(size);
   }
 
-  /** A group of three. */
+  /** Creates a new replica in a group of three. */
   static Fixture ofThree() {
     return new Fixture(3);
   }
@@ -66,24 +66,24 @@ final class Fixture extends CoreFixture<Fixture> {
     return write(new DurableWrite(0, new HardState(term, vote).encode(), 0, null, List.of()));
   }
 
-  /** What "recover" leaves in the place of a lost disk. */
+  /** Writes the state that {@code quorate recover} creates after a disk loss. */
   Fixture diskLost() {
     return write(new DurableWrite(0, HardState.LOST.encode(), 0, null, List.of()));
   }
 
-  /** A log with entries of these terms from slot 1, and a hard state of the last of them. */
+  /** Writes one entry per given term, starting at slot 1, and persists the last term. */
   Fixture log(long... terms) {
     write(new DurableWrite(0, null, 0, null, entries(terms)));
     return terms.length == 0 ? this : hardState(terms[terms.length - 1], null);
   }
 
-  /** The same, with the members of the group in one of them. */
+  /** Writes the given entries and persists the term of the last one. */
   Fixture log(List<Entry> entries) {
     write(new DurableWrite(0, null, 0, null, entries));
     return hardState(entries.getLast().epoch(), null);
   }
 
-  /** A log that begins behind a snapshot of entries of these terms. */
+  /** Writes an empty log that starts after the given snapshot. */
   Fixture logBehind(SnapshotRef ref) {
     LogBase base = ref.base();
     write(new DurableWrite(0, null, 0, base, List.of()));
@@ -95,7 +95,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return core.deadlineNanos() - nanos;
   }
 
-  /** Wins an election of the next term against nobody; forgets what that took. */
+  /** Wins an uncontested election for the next term. */
   Fixture lead() {
     campaign();
     long term = status().epoch();
@@ -120,7 +120,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return persist();
   }
 
-  /** Leads, and has its first entries committed by n2. */
+  /** Becomes leader and commits the initial entries with an acknowledgement from n2. */
   Fixture leadAndCommit() {
     lead().persist();
     acknowledge(N2, status().lastSlot());
@@ -132,7 +132,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return receive(from, new AppendOk(status().epoch(), match, 0));
   }
 
-  /** Forgets what was recorded so far, other than what is not durable yet. */
+  /** Clears the recorded outputs, except for pending writes. */
   Fixture forget() {
     out.sent.clear();
     out.commits.clear();
@@ -143,7 +143,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return this;
   }
 
-  /** That the last event was ignored, and said so. */
+  /** Asserts that a message of the given type was traced as ignored, with a reason. */
   Fixture assertIgnored(String message) {
     assertThat(out.traces)
         .anySatisfy(trace -> {
@@ -154,14 +154,14 @@ final class Fixture extends CoreFixture<Fixture> {
     return this;
   }
 
-  // What others say.
+  // Factories for messages from peers.
 
-  /** An append of a leader whose log has entries of {@code terms}, after {@code prevSlot}. */
+  /** Returns a request with the entries after {@code prevSlot} of a log with the given terms. */
   static Append append(long term, long prevSlot, long commit, long... terms) {
     return append(term, prevSlot, terms.length, commit, terms);
   }
 
-  /** The same, with entries up to {@code throughSlot} only. */
+  /** Returns a request with the entries after {@code prevSlot}, up to {@code throughSlot}. */
   static Append append(long term, long prevSlot, long throughSlot, long commit, long[] terms) {
     List<Entry> all = entries(terms);
     int prev = (int) prevSlot;
@@ -189,7 +189,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return new AppendReject(term, prevSlot, hintSlot, hintTerm, lastSlot, 0);
   }
 
-  /** What a replica says of slots of a log with entries of these terms. */
+  /** Describes the given slots of a log with the given terms as faulty. */
   static List<FaultySlot> faulty(long[] terms, long... slots) {
     List<Entry> all = entries(terms);
     List<FaultySlot> faulty = new ArrayList<>();
@@ -200,7 +200,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return faulty;
   }
 
-  /** A snapshot of a log with entries of these terms. */
+  /** Returns a snapshot of a log with the given terms. */
   static SnapshotRef snapshotOf(int sizeBytes, long... terms) {
     List<Entry> all = entries(terms);
     Entry last = all.get(all.size() - 1);
@@ -208,7 +208,7 @@ final class Fixture extends CoreFixture<Fixture> {
         last, Configuration.ofVoters(List.of(N1, N2, N3)).encode(), sizeBytes);
   }
 
-  /** Entries of these terms with a configuration of three at {@code slot}. */
+  /** Returns entries with the given terms, with a configuration entry at {@code slot}. */
   static List<Entry> withConfiguration(long slot, Configuration configuration, long... terms) {
     List<Entry> entries = new ArrayList<>();
     ChainHash parent = ChainHash.ROOT;

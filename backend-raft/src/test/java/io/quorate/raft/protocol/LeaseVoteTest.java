@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A voter grants no vote while the leader's lease may rest on it (dissertation §6.4.1). */
+/** Tests that no vote is granted while the leader may hold a lease (dissertation §6.4.1). */
 public class LeaseVoteTest {
   private static final RaftConfig LEASES =
       RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));

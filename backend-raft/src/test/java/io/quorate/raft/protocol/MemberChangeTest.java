@@ -24,12 +24,12 @@ import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members change by entries of the log: dissertation §4. */
+/** Tests membership changes (dissertation §4). */
 public final class MemberChangeTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final MemberChange LEARNER = new MemberChange.Add(N4, "d:1", true);
 
-  /** A follower of n2 whose log has these members, committed. */
+  /** Returns a follower of n2 whose committed configuration has the given voters. */
   private static Fixture follower(NodeId... voters) {
     Configuration members = Configuration.ofVoters(List.of(voters));
     return Fixture.ofThree()
@@ -41,7 +41,7 @@ public final class MemberChangeTest {
         .persist();
   }
 
-  /** Until then a leader does not know whether the last change is committed (§4.1). */
+  /** A new leader does not yet know whether the previous change is committed (§4.1). */
   @Test
   public void nothingChangesBeforeTheFirstEntryOfTheTermIsCommitted() {
     Fixture leader = follower(N1, N2, N3).lead().persist();
@@ -57,7 +57,7 @@ public final class MemberChangeTest {
     assertThat(leader.out().admins).containsEntry(granted, "done");
   }
 
-  /** A removed replica misses its leader, and those who do not are not disturbed (§4.2.3). */
+  /** A removed replica times out and campaigns, but must not disrupt the group (§4.2.3). */
   @Test
   public void whoWasRemovedRaisesNoTerm() {
     Fixture voter = follower(N1, N2).receive(N3, vote(9, 2, 1)).persist();
@@ -68,14 +68,14 @@ public final class MemberChangeTest {
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
   }
 
-  /** Whoever does not vote is fed, is not asked, and does not ask (§4.2.1). */
+  /** A learner receives entries, but neither counts towards a quorum nor campaigns (§4.2.1). */
   @Test
   void aLearnerGetsTheLogAndNoQuestions() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
     leader.change(LEARNER);
     assertThat(leader.tick().sentTo(N4, Append.class)).isNotEmpty();
     leader.persist().acknowledge(N4, 3).acknowledge(N3, 2);
-    assertThat(leader.status().commitSlot()).as("on one voter and a learner").isEqualTo(2);
+    assertThat(leader.status().commitSlot()).as("a learner does not count").isEqualTo(2);
     leader.acknowledge(N3, 3);
     assertThat(leader.status().commitSlot()).isEqualTo(3);
 
@@ -84,20 +84,18 @@ public final class MemberChangeTest {
     assertThat(learner.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /**
-   * What follows on a change is the leader's own business; one that is to go leaves it (§4.2.2).
-   */
+  /** A leader that is being removed lets its successor complete the change (§4.2.2). */
   @Test
   void aLeaderThatIsToGoHandsOver() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
     leader.change(new MemberChange.Remove(N1));
     leader.persist().acknowledge(N2, 3);
-    assertThat(leader.status().lastSlot()).as("n1 is noted to be leaving, no more").isEqualTo(3);
+    assertThat(leader.status().lastSlot()).as("n1 is only marked as leaving").isEqualTo(3);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
     assertThat(leader.sentTo(N3, TimeoutNow.class)).isEmpty();
   }
 
-  /** One at a time: a change that is not committed may still be undone. */
+  /** Only one change runs at a time, because an uncommitted change may still be rolled back. */
   @Test
   public void theNextChangeWaitsForTheLast() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -109,7 +107,9 @@ public final class MemberChangeTest {
     assertThat(Configuration.decode(leader.entry(4).body()).has(N4)).isFalse();
   }
 
-  /** Whoever may not campaign, as a learner, must not send clients to a leader of long ago. */
+  /**
+   * A learner never campaigns, but must still stop redirecting clients to an unresponsive leader.
+   */
   @Test
   void aLearnerForgetsTheLeaderThatItMisses() {
     Fixture learner = follower(N2, N3);
@@ -118,8 +118,8 @@ public final class MemberChangeTest {
   }
 
   /**
-   * A voter that lags does not know all who vote by now, so nobody tells it of a later term: its
-   * word counts before the vote, or nobody could be elected (§9.6).
+   * A lagging voter may not know the current voters, and so may never learn the current term. Its
+   * pre-vote must still count, or no leader could be elected (§9.6).
    */
   @Test
   void aVoterOfAnEarlierTermCountsBeforeTheVote() {

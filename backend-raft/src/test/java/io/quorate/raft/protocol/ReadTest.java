@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads that see every acknowledged command: paper §8; dissertation §6.4, §6.4.1. */
+/** Tests linearizable, lease and bounded reads (paper §8; dissertation §6.4, §6.4.1). */
 public class ReadTest {
   private static final ReadConsistency LINEARIZABLE = ReadConsistency.LINEARIZABLE;
   private static final RaftConfig LEASES =
@@ -36,7 +36,10 @@ public class ReadTest {
     return leader.lastTo(N2, Append.class).round();
   }
 
-  /** Dissertation §6.4, steps 2 to 4: the commit slot of then, after a round of heartbeats. */
+  /**
+   * Dissertation §6.4, steps 2 to 4: the leader records the commit slot, then waits for a heartbeat
+   * round.
+   */
   @Test
   void waitsForARoundOfHeartbeats() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -49,7 +52,9 @@ public class ReadTest {
     assertThat(leader.out().answers).containsEntry(read, 2L);
   }
 
-  /** Dissertation §6.4, step 1: not before an entry of the leader's own term is committed. */
+  /**
+   * Dissertation §6.4, step 1: reads wait until the leader has committed an entry of its own term.
+   */
   @Test
   void newLeaderServesNothingBeforeItsFirstEntryIsCommitted() {
     Fixture leader = Fixture.ofThree().log(1, 1).start().lead().persist();
@@ -57,12 +62,14 @@ public class ReadTest {
     leader.tick().receive(N2, new AppendOk(2, 2, 1)).receive(N3, new AppendOk(2, 2, 1));
     assertThat(leader.out().answers).isEmpty();
     leader.receive(N2, new AppendOk(2, 4, 1));
-    assertThat(leader.out().answers).as("a round after the commit is due").isEmpty();
+    assertThat(leader.out().answers).as("needs a heartbeat round after the commit").isEmpty();
     echo(leader, lastRound(leader));
     assertThat(leader.out().answers).containsEntry(read, 4L);
   }
 
-  /** Dissertation §6.4: one round serves all reads that wait; later ones share the next. */
+  /**
+   * Dissertation §6.4: one heartbeat round confirms all waiting reads; later reads share the next.
+   */
   @Test
   void roundsAreShared() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -73,12 +80,12 @@ public class ReadTest {
     assertThat(leader.sentTo(N2, Append.class)).as("one round in flight").hasSize(1);
     echo(leader, first);
     assertThat(leader.out().answers).containsOnlyKeys(1L);
-    assertThat(leader.sentTo(N2, Append.class)).as("one queued").hasSize(2);
+    assertThat(leader.sentTo(N2, Append.class)).as("the next round has started").hasSize(2);
     echo(leader, lastRound(leader));
     assertThat(leader.out().answers).containsOnlyKeys(1L, 2L, 3L);
   }
 
-  /** An echo of a round that began before the read proves nothing for it. */
+  /** A heartbeat round that started before a read cannot confirm it. */
   @Test
   void earlierRoundsProveNothing() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().tick();
@@ -90,7 +97,6 @@ public class ReadTest {
     assertThat(leader.out().answers).containsKey(read);
   }
 
-  /** A lost round is made up for by the next heartbeat. */
   @Test
   void lostRoundIsConfirmedByTheNextHeartbeat() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -100,7 +106,6 @@ public class ReadTest {
     assertThat(leader.out().answers).containsKey(read);
   }
 
-  /** A deposed leader refuses what waits. */
   @Test
   void deposedLeaderRefusesWhatWaits() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -109,7 +114,10 @@ public class ReadTest {
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
   }
 
-  /** Dissertation §6.4: a follower asks the leader, and shares questions as rounds are shared. */
+  /**
+   * Dissertation §6.4: a follower requests the read index from the leader, and batches waiting
+   * reads.
+   */
   @Test
   void followerAsksTheLeader() {
     Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
@@ -126,7 +134,7 @@ public class ReadTest {
     follower.assertIgnored("ReadIndexReply");
   }
 
-  /** A question that is lost is repeated, and its reads are refused at last. */
+  /** An unanswered ReadIndex request is retried, and its reads eventually fail. */
   @Test
   void lostQuestionIsRepeatedAndGivenUp() {
     Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
@@ -141,7 +149,7 @@ public class ReadTest {
     assertThat(follower.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
-  /** The leader answers the question of a follower after a round. */
+  /** The leader answers a ReadIndex request after a heartbeat round. */
   @Test
   void leaderAnswersAFollowersQuestion() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().receive(N3, new ReadIndex(1, 77));
@@ -151,7 +159,7 @@ public class ReadTest {
         .containsExactly(new ReadIndexReply(1, 77, 2));
   }
 
-  /** Without a leader a linearizable read is refused at once; nobody else may be asked. */
+  /** Only the leader can confirm a linearizable read, so it fails immediately without one. */
   @Test
   void withoutALeaderReadsAreRefused() {
     Fixture follower = Fixture.ofThree().start();
@@ -160,7 +168,7 @@ public class ReadTest {
     follower.receive(N2, new ReadIndex(0, 1)).assertIgnored("ReadIndex");
   }
 
-  /** A group of one confirms its own rounds. */
+  /** A single replica needs no heartbeat round to serve a read. */
   @Test
   void groupOfOneReadsAtOnce() {
     Fixture alone = Fixture.ofGroup(1).start().tick().persist().persist();
@@ -168,7 +176,6 @@ public class ReadTest {
     assertThat(alone.out().answers).containsEntry(read, 2L);
   }
 
-  /** Leases are off unless configured. */
   @Test
   void leaseReadsAreOffByDefault() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -176,20 +183,20 @@ public class ReadTest {
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
-  /** Dissertation §6.4.1: within the lease no round is needed; it counts from the sending. */
+  /** Dissertation §6.4.1: a lease starts when the heartbeat is sent, and serves reads locally. */
   @Test
   void leaseServesAtOnceUntilItEnds() {
     Fixture leader = Fixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
     leader.pass(20);
     echo(leader, lastRound(leader));
-    leader.pass(114); // 134 ms after the heartbeat left, 150 ms less a tenth is 135
+    leader.pass(114); // 134 ms after the heartbeat; the lease lasts 150 ms - 10% = 135 ms
     long within = leader.read(ReadConsistency.LEASE);
     assertThat(leader.out().answers).containsKey(within);
     leader.pass(1);
     long after = leader.read(ReadConsistency.LEASE);
     assertThat(leader.out().answers).doesNotContainKey(after);
     echo(leader, lastRound(leader));
-    assertThat(leader.out().answers).as("served by a round instead").containsKey(after);
+    assertThat(leader.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
   /** Dissertation §6.4.1: a transfer ends the lease, for the rest of the term. */
@@ -207,7 +214,10 @@ public class ReadTest {
     assertThat(leader.out().answers).doesNotContainKey(read);
   }
 
-  /** Bounded reads on a follower: as old as the leader's last confirmation, told in heartbeats. */
+  /**
+   * A follower measures staleness from the leader's last quorum confirmation, which heartbeats
+   * report.
+   */
   @Test
   void boundedReadsCountFromTheLeadersConfirmation() {
     Fixture follower = Fixture.ofThree().log(1, 1).start();
@@ -227,7 +237,7 @@ public class ReadTest {
     assertThat(follower.out().rejectedReads.get(stale).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
-  /** A follower that lacks what the leader has committed is not fresh. */
+  /** A follower that lacks committed entries rejects bounded reads. */
   @Test
   void laggingFollowerIsNotFresh() {
     Fixture follower = Fixture.ofThree().log(1, 1).start();
@@ -236,7 +246,7 @@ public class ReadTest {
     assertThat(follower.out().rejectedReads).containsKey(read);
   }
 
-  /** A new leader's commit slot is not fresh before an entry of its term is committed. */
+  /** A new leader's commit slot may be stale until it commits an entry of its own term. */
   @Test
   void newLeaderDoesNotCallItsCommitFresh() {
     Fixture leader = Fixture.ofThree().log(1, 1).start().lead().persist().tick();
@@ -246,7 +256,7 @@ public class ReadTest {
     assertThat(leader.lastTo(N2, Append.class).quorumAgeNanos()).isLessThan(100_000_000L);
   }
 
-  /** A follower cannot date a heartbeat, or serve a bounded read, without this round. */
+  /** A follower needs the echoed round to bound a heartbeat's age and serve bounded reads. */
   @Test
   void heartbeatsNameTheRoundThatEachFollowerEchoed() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().tick();

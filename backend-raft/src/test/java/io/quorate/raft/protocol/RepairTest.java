@@ -37,7 +37,7 @@ import io.quorate.sim.contract.LogWithLearner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Damaged entries: asked for, lent, put back, given up. The rules of docs/protocol/raft.md. */
+/** Tests the repair of corrupt log entries, as specified in docs/protocol/raft.md. */
 public class RepairTest {
   private static final long[] THREE = {1, 1, 1};
 
@@ -63,7 +63,7 @@ public class RepairTest {
     return String.valueOf(replica.status().details().get(name));
   }
 
-  /** What is damaged is asked for by slot, term and hash, of one peer after the other. */
+  /** Corrupt entries are requested by slot, term and hash from each peer in turn. */
   @Test
   void damagedEntriesAreAskedFor() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(1, 3).start().tick();
@@ -76,7 +76,7 @@ public class RepairTest {
     assertThat(replica.status().lastSlot()).isEqualTo(3);
   }
 
-  /** Others may vote by now: two of the three from before could be a minority. */
+  /** The configuration may have changed, so two of the three old voters could be a minority. */
   @Test
   public void whoCannotReadWhoVotesDoesNotCampaign() {
     Configuration five =
@@ -90,12 +90,12 @@ public class RepairTest {
     assertThat(replica.sentTo(NodeId.of("n5"), PreVote.class)).isNotEmpty();
   }
 
-  /** What comes is checked by its hash, written, and only then no longer damaged. */
+  /** A fetched entry is verified by its hash, and counts as repaired once it is durable. */
   @Test
   void whatIsLentIsPutBack() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
     replica.receive(N2, lent(1, entries(1, 2).get(1)));
-    assertThat(replica.out().writes).as("another entry of that slot").isEmpty();
+    assertThat(replica.out().writes).as("a different entry is ignored").isEmpty();
     Entry right = entries(THREE).get(1);
     replica.receive(N2, lent(1, right));
     DurableWrite write = replica.out().writes.get(0);
@@ -110,7 +110,7 @@ public class RepairTest {
     assertThat(replica.sentTo(N3, FetchEntries.class)).isEmpty();
   }
 
-  /** An entry whose bytes do not belong to its hash mends nothing. */
+  /** A fetched entry whose bytes do not match its hash is ignored. */
   @Test
   void damageIsNotMendedWithDamage() throws Exception {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
@@ -120,7 +120,7 @@ public class RepairTest {
     assertThat(replica.out().writes).isEmpty();
   }
 
-  /** A replica with damage votes, and its log counts by its headers (§5.4.1). */
+  /** A replica with corrupt entries still votes, and compares logs by their headers (§5.4.1). */
   @Test
   void itVotesAndComparesByItsHeaders() {
     Fixture replica = Fixture.ofThree().log(1, 1, 2).damaged(2, 3).start();
@@ -131,7 +131,7 @@ public class RepairTest {
     assertThat(replica.lastTo(N3, VoteReply.class).granted()).isTrue();
   }
 
-  /** It campaigns only after others had their chance. */
+  /** A replica with corrupt entries lets healthy replicas campaign first. */
   @Test
   void itWaitsLongerBeforeItCampaigns() {
     long longest = RaftConfig.defaults().timing().electionTimeoutMax().toMillis();
@@ -143,7 +143,7 @@ public class RepairTest {
     assertThat(damaged.status().phase()).isEqualTo("pre-candidate");
   }
 
-  /** What is damaged and not known to be committed does not count for a commit. */
+  /** A corrupt entry is not acknowledged unless it is known to be committed. */
   @Test
   void damagedEntriesAreNotAcknowledged() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
@@ -155,7 +155,7 @@ public class RepairTest {
     assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(4);
   }
 
-  /** What is committed is, whatever becomes of one copy. */
+  /** A committed entry stays committed even if one copy is corrupt. */
   @Test
   void whatIsCommittedIsAcknowledgedAllTheSame() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
@@ -165,7 +165,6 @@ public class RepairTest {
     assertThat(replica.status().commitSlot()).isEqualTo(3);
   }
 
-  /** Whoever is asked sends what it has, from memory or from its disk. */
   @Test
   void entriesAreLentFromMemoryOrDisk() {
     Fixture inMemory = Fixture.ofThree().log(1, 1, 1).start();
@@ -183,7 +182,7 @@ public class RepairTest {
         .containsExactly(1L, 2L);
   }
 
-  /** What is damaged here, too, or before the beginning of the log, is not denied. */
+  /** An entry that is corrupt, compacted or possibly lost is never reported as absent. */
   @Test
   void damageIsNeverDenied() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
@@ -200,7 +199,7 @@ public class RepairTest {
     assertThat(uncertain.lastTo(N2, FetchReply.class).absent()).isEmpty();
   }
 
-  /** A denial is a promise for the term, so the term is durable before it leaves. */
+  /** A nack is binding for the term, so it is sent only after the term is durable. */
   @Test
   void aDenialWaitsForTheTerm() {
     Fixture replica = Fixture.ofThree().log(1, 1).start();
@@ -208,14 +207,14 @@ public class RepairTest {
     assertThat(replica.sentTo(N2, FetchReply.class)).isEmpty();
     replica.persist();
     assertThat(replica.lastTo(N2, FetchReply.class)).isEqualTo(absent(2, faulty(THREE, 3)));
-    // Another entry of that slot is not that entry either.
+    // An entry is also absent if its slot holds a different entry.
     replica.receive(N2, new FetchEntries(2, faulty(new long[] {1, 2}, 2)));
     assertThat(replica.lastTo(N2, FetchReply.class).absent()).hasSize(1);
     replica.receive(N2, new FetchEntries(1, faulty(THREE, 3)));
     assertThat(replica.lastTo(N2, StaleTerm.class).term()).isEqualTo(2);
   }
 
-  /** A leader sends nobody what it must repair first, and goes on once it has. */
+  /** Replication pauses at a corrupt entry and resumes after the repair. */
   @Test
   void aLeaderRepairsBeforeItSends() {
     Fixture leader =
@@ -223,7 +222,9 @@ public class RepairTest {
     leader.forget().receive(N2, Fixture.reject(2, 3, 0, 0, 0));
     assertThat(leader.sentTo(N2, Append.class)).isEmpty();
     long loadId = leader.out().loads.get(0).loadId();
-    assertThat(leader.out().loads.get(0).through()).as("up to the damage").isEqualTo(1);
+    assertThat(leader.out().loads.get(0).through())
+        .as("reads up to the corrupt entry")
+        .isEqualTo(1);
     leader.step(new Event.Loaded(loadId, entries(THREE).subList(0, 1)));
     leader.acknowledge(N2, 1);
     assertThat(leader.out().loads).hasSize(1);
@@ -245,13 +246,15 @@ public class RepairTest {
     assertThat(leader.status().commitSlot()).isEqualTo(leader.status().lastSlot());
   }
 
-  /** n − q + 1 denials show that an entry was never committed: it goes, and the leadership. */
+  /**
+   * n − q + 1 nacks prove that an entry was never committed. The leader discards it and steps down.
+   */
   @Test
   void anEntryThatNobodyElseHasIsDiscarded() {
     Fixture leader =
         Fixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
     leader.receive(N2, absent(2, faulty(THREE, 3))).tick();
-    assertThat(leader.status().role()).as("one denial is not enough").isEqualTo(Role.LEADER);
+    assertThat(leader.status().role()).as("one nack is not enough").isEqualTo(Role.LEADER);
     leader.receive(N3, absent(2, faulty(THREE, 3))).tick();
     long loadId = leader.out().loads.get(leader.out().loads.size() - 1).loadId();
     leader.step(new Event.Loaded(loadId, entries(THREE).subList(1, 2)));
@@ -262,7 +265,7 @@ public class RepairTest {
     assertThat(leader.status().details()).doesNotContainKey("faulty_slots");
   }
 
-  /** Denials count for the leader of the term in which they were made, and for nobody else. */
+  /** Nacks count only for the leader of the term in which they were sent. */
   @Test
   void denialsOfAnotherTermCountForNothing() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(3).start();
@@ -274,7 +277,7 @@ public class RepairTest {
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
 
-  /** An entry that was put back is not given up for what was said before. */
+  /** Nacks received before a repair do not count if the entry is corrupted again. */
   @Test
   void denialsEndWithTheRepair() {
     Fixture leader =
@@ -287,7 +290,6 @@ public class RepairTest {
     assertThat(leader.status().lastSlot()).isGreaterThan(3);
   }
 
-  /** What memory still has is put back from there. */
   @Test
   void damageOfWhatIsInMemoryIsMendedFromThere() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).start();
@@ -299,7 +301,7 @@ public class RepairTest {
     assertThat(detail(replica, "repaired_slots")).isEqualTo("1");
   }
 
-  /** Reports come late: what was truncated, compacted or never there is not damage. */
+  /** Corruption reports may be stale, so those for entries that are not in the log are ignored. */
   @Test
   void lateReportsOfDamageAreIgnored() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).tail(1).start();
@@ -310,7 +312,7 @@ public class RepairTest {
     assertThat(detail(replica, "faulty_slots")).isEqualTo("1");
   }
 
-  /** What others have only as part of a snapshot is not needed behind a snapshot of one's own. */
+  /** A corrupt entry that peers have compacted is dropped if a local snapshot covers it. */
   @Test
   void ownSnapshotStandsForWhatOthersCompacted() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
@@ -320,7 +322,7 @@ public class RepairTest {
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
   }
 
-  /** What is put back and compacted in one step is not written: the log has no place for it. */
+  /** An entry that is repaired and compacted in the same step is not written. */
   @Test
   void whatIsCompactedIsNotPutBack() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
@@ -332,7 +334,10 @@ public class RepairTest {
     assertThat(write.repair()).isEmpty();
   }
 
-  /** A follower then asks its leader for a snapshot, and installs it although its log goes on. */
+  /**
+   * If peers have compacted a corrupt entry, the follower installs a snapshot and keeps later
+   * entries.
+   */
   @Test
   void aSnapshotTakesThePlaceOfWhatIsDamaged() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
@@ -350,7 +355,10 @@ public class RepairTest {
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
   }
 
-  /** The leader sends it, and forgets what the follower acknowledged until it is installed. */
+  /**
+   * The leader sends a requested snapshot, and resets the follower's match index until it is
+   * installed.
+   */
   @Test
   void aLeaderSendsTheSnapshotThatIsWanted() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
@@ -361,7 +369,7 @@ public class RepairTest {
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("snapshot");
   }
 
-  /** A leader that needs a snapshot lets somebody lead who has one. */
+  /** A leader that needs a snapshot transfers leadership to a replica that has one. */
   @Test
   void aLeaderThatNeedsASnapshotHandsOver() {
     Fixture leader =
@@ -371,7 +379,7 @@ public class RepairTest {
     assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
   }
 
-  /** Alone, nobody can help. */
+  /** A single replica has no peer to repair from. */
   @Test
   void aGroupOfOneHalts() {
     Fixture alone = Fixture.ofGroup(1).log(1, 1, 1).damaged(2).start();
@@ -382,7 +390,6 @@ public class RepairTest {
     assertThat(later.out().halts).hasSize(1);
   }
 
-  /** Only members are answered. */
   @Test
   void strangersAreNotAnswered() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).start();
@@ -400,7 +407,7 @@ public class RepairTest {
     replica.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
     replica.step(new Event.SnapshotReceived(snapshot, 4, true));
     assertThat(replica.out().members)
-        .as("the members of the snapshot")
+        .as("members after the snapshot")
         .endsWith(LogWithLearner.MEMBERS);
   }
 }

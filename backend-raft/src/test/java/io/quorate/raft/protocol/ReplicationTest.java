@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The log from the leader to its followers: paper §5.3; pipelining, dissertation §10.2. */
+/** Tests log replication (paper §5.3) and pipelining (dissertation §10.2). */
 class ReplicationTest {
   private static final long[] FIGURE_7_LEADER = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
 
@@ -38,7 +38,7 @@ class ReplicationTest {
         .with(new Pipeline(appendBytes, messages, 1 << 20, batches, 1 << 20, 1 << 20));
   }
 
-  /** Paper §5.3: the follower appends, and acknowledges once that is durable. */
+  /** Paper §5.3: a follower acknowledges entries only after they are durable. */
   @Test
   void acknowledgementWaitsForTheDisk() {
     Fixture follower = Fixture.ofThree().start();
@@ -50,7 +50,7 @@ class ReplicationTest {
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
 
-  /** Dissertation §10.2.1: a heartbeat is answered at once, for what is durable by then. */
+  /** Dissertation §10.2.1: a heartbeat is answered immediately with the last durable slot. */
   @Test
   void heartbeatDoesNotWaitForTheDisk() {
     Fixture follower = Fixture.ofThree().log(1, 1).start();
@@ -59,7 +59,7 @@ class ReplicationTest {
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
 
-  /** Figure 2, AppendEntries rule 2: refuse without a matching entry before the new ones. */
+  /** Figure 2, AppendEntries rule 2: reject the request if the previous entry does not match. */
   @Test
   void refusesWithoutTheEntryBefore() {
     Fixture follower = Fixture.ofThree().log(1, 1).start();
@@ -69,7 +69,7 @@ class ReplicationTest {
     assertThat(follower.epochs()).containsExactly(1L, 1L);
   }
 
-  /** Figure 2, rules 3 and 4: a conflicting entry goes, with all after it; new ones follow. */
+  /** Figure 2, rules 3 and 4: delete a conflicting entry and all that follow it, then append. */
   @Test
   void conflictGivesWay() {
     Fixture follower = Fixture.ofThree().log(1, 1, 2, 2, 2).start();
@@ -82,17 +82,17 @@ class ReplicationTest {
     assertThat(follower.disk().open().recover(null, 1).head().slot()).isEqualTo(3);
   }
 
-  /** Paper §5.3: a message that is shorter than the log is no conflict. */
+  /** Paper §5.3: a request that ends before the follower's last entry is not a conflict. */
   @Test
   void shorterMessageTruncatesNothing() {
     Fixture follower = Fixture.ofThree().log(1, 1, 1, 1).start();
     follower.receive(N2, append(1, 0, 2, 0, new long[] {1, 1, 1, 1}));
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L, 1L);
-    assertThat(follower.out().writes).as("only the term was new").isEmpty();
+    assertThat(follower.out().writes).as("no write is needed").isEmpty();
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
 
-  /** Paper §5.3: repeated and overtaken appends change nothing and are answered alike. */
+  /** Paper §5.3: duplicate and reordered appends do not change the result. */
   @Test
   void appendsAreIdempotent() {
     Fixture follower = Fixture.ofThree().start();
@@ -101,7 +101,7 @@ class ReplicationTest {
     follower.receive(N2, second);
     assertThat(follower.sentTo(N2, AppendReject.class)).isEmpty();
     follower.persist();
-    assertThat(follower.sentTo(N2, AppendReject.class)).as("overtook the first").hasSize(1);
+    assertThat(follower.sentTo(N2, AppendReject.class)).as("arrived out of order").hasSize(1);
     follower.receive(N2, first).receive(N2, second).receive(N2, first).persist();
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
     assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(3);
@@ -109,7 +109,7 @@ class ReplicationTest {
     assertThat(follower.out().writes).isEmpty();
   }
 
-  /** What is committed is never truncated: a leader that asks for it is a bug, and halts us. */
+  /** A follower halts rather than truncate committed entries. */
   @Test
   void committedEntriesAreNeverTruncated() {
     Fixture follower = Fixture.ofThree().log(1, 1, 1).start();
@@ -123,7 +123,7 @@ class ReplicationTest {
     assertThat(follower.out().writes).allMatch(write -> write.truncateFrom() == 0);
   }
 
-  /** Log matching (§5.3), asserted by hash: same slot and term, other history. */
+  /** Log matching (§5.3): the hash detects different histories with the same slot and term. */
   @Test
   void sameTermWithAnotherHashHalts() {
     Fixture follower = Fixture.ofThree().log(1, 1).start();
@@ -132,17 +132,17 @@ class ReplicationTest {
         new Append(1, 2, 1, entries(1, 2).get(1).hash(), 0, 1, Long.MAX_VALUE, honest.entries());
     assertThatThrownBy(() -> follower.receive(N2, forged))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("another entry of the same term");
+        .hasMessageContaining("same term as the leader's but a different hash");
   }
 
-  /** Figure 2, rule 5: commit follows the leader, but not beyond what the message proves. */
+  /** Figure 2, rule 5: commitIndex = min(leaderCommit, index of last new entry). */
   @Test
   void commitStaysWithinWhatTheMessageProves() {
     Fixture follower = Fixture.ofThree().log(1, 1, 1, 1).start();
     follower.receive(N2, append(1, 2, 9, 1, 1));
     assertThat(follower.out().commits).containsExactly(2L);
     follower.receive(N2, append(1, 2, 1, 1, 1));
-    assertThat(follower.out().commits).as("commit never goes back").containsExactly(2L);
+    assertThat(follower.out().commits).as("the commit slot never decreases").containsExactly(2L);
   }
 
   static Stream<Arguments> figure7() {
@@ -156,8 +156,8 @@ class ReplicationTest {
   }
 
   /**
-   * Paper Figure 7: whatever a follower has, the leader of term 8 makes its log its own; backing up
-   * by terms, it takes at most one question for each term that differs.
+   * Paper Figure 7: every follower's log converges to that of the leader of term 8. The leader
+   * backs up a term at a time, so each conflicting term costs at most one round trip.
    */
   @ParameterizedTest(name = "follower ({0})")
   @MethodSource("figure7")
@@ -185,7 +185,7 @@ class ReplicationTest {
     assertThat(leader.status().peers().get(0).matchSlot()).isEqualTo(12);
   }
 
-  /** The leader sends a batch to all before its own disk has it (dissertation §10.2.1). */
+  /** The leader replicates a batch in parallel with its own write (dissertation §10.2.1). */
   @Test
   void sendsBeforeItsOwnDiskHasIt() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("x");
@@ -193,7 +193,7 @@ class ReplicationTest {
     assertThat(leader.status().durableSlot()).isEqualTo(2);
   }
 
-  /** Dissertation §10.2.2: messages follow each other without waiting for answers. */
+  /** Dissertation §10.2.2: the leader sends appends without waiting for replies. */
   @Test
   void pipelinesToAFollowerThatKeepsUp() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -206,17 +206,19 @@ class ReplicationTest {
         .isEmpty();
   }
 
-  /** Whoever voted for the leader gets the first commands without a round trip before them. */
+  /** Followers that voted for the leader receive its first commands without a probe. */
   @Test
   void votersAreNotProbedFirst() {
     Fixture leader = Fixture.ofThree().start().lead().forget();
     leader.propose("a");
     assertThat(leader.sentTo(N2, Append.class)).extracting(Append::prevSlot).containsExactly(2L);
     assertThat(leader.sentTo(N3, Append.class)).as("n3 has not voted").isEmpty();
-    assertThat(leader.persist().status().commitSlot()).as("a vote is no acknowledgement").isZero();
+    assertThat(leader.persist().status().commitSlot())
+        .as("a vote is not an acknowledgement")
+        .isZero();
   }
 
-  /** A voter that lacks the last entry gets it with all that follows, after one rejection. */
+  /** A voter that lacks the last entry catches up after a single rejection. */
   @Test
   void aVoterThatLagsCostsOneRoundTrip() {
     Fixture leader = Fixture.ofThree().log(1, 1).start().lead();
@@ -230,7 +232,7 @@ class ReplicationTest {
         .containsExactly(1L, last);
   }
 
-  /** Equally far followers get the very same message, which is then encoded once. */
+  /** Followers at the same slot share one message instance, so it is encoded only once. */
   @Test
   void equalFollowersShareTheMessage() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).forget();
@@ -238,7 +240,7 @@ class ReplicationTest {
     assertThat(leader.lastTo(N2, Append.class)).isSameAs(leader.lastTo(N3, Append.class));
   }
 
-  /** Flow control: no more than the window is unacknowledged; answers open it again. */
+  /** Flow control: sending pauses when the window is full and resumes on an acknowledgement. */
   @Test
   void windowBoundsWhatIsInFlight() {
     Fixture leader = Fixture.ofThree().config(pipeline(1 << 20, 2, 100)).start().leadAndCommit();
@@ -247,7 +249,7 @@ class ReplicationTest {
     leader.acknowledge(N2, 4);
     List<Append> sent = leader.sentTo(N2, Append.class);
     assertThat(sent).hasSize(3);
-    assertThat(sent.get(2).entries()).as("what waited goes together").hasSize(2);
+    assertThat(sent.get(2).entries()).as("queued entries are batched").hasSize(2);
   }
 
   /** Batching: a message takes as many entries as fit, and at least one. */
@@ -264,7 +266,7 @@ class ReplicationTest {
         .allSatisfy(m -> assertThat(m.entries().size()).isBetween(1, 3));
   }
 
-  /** A lost message is found at the next heartbeat, and sent again from there. */
+  /** The next heartbeat detects a lost append, and the leader resends the entries. */
   @Test
   void lossIsFoundByTheHeartbeat() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("lost").forget().tick();
@@ -278,8 +280,8 @@ class ReplicationTest {
   }
 
   /**
-   * Large commands do not make a leader look dead: its sign of life may overtake them, since it
-   * names only what all logs share, while the check of the end stays behind them.
+   * Large commands must not delay heartbeats. A heartbeat at slot 0, where all logs match, may
+   * overtake them, while the heartbeat that checks the last slot stays in order.
    */
   @Test
   void signsOfLifeOvertakeManyBytes() {
@@ -292,7 +294,7 @@ class ReplicationTest {
     assertThat(leader.sentTo(N2, Append.class)).extracting(Append::prevSlot).containsExactly(3L);
   }
 
-  /** A sign of life that overtook entries is answered, and moves nothing. */
+  /** A heartbeat that overtakes entries is answered, but does not advance the commit slot. */
   @Test
   void aSignOfLifeMayArriveBeforeWhatWasSentEarlier() {
     Fixture follower = Fixture.ofThree().log(1, 1).start();
@@ -303,7 +305,6 @@ class ReplicationTest {
     assertThat(follower.status().commitSlot()).isEqualTo(3);
   }
 
-  /** Late refusals change nothing. */
   @Test
   void staleRejectIsIgnored() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -322,7 +323,7 @@ class ReplicationTest {
     assertThat(leader.lastTo(N3, Append.class).entries()).isEmpty();
   }
 
-  /** Entries that left the memory are read back for a follower that lags. */
+  /** Entries evicted from memory are read from disk for a lagging follower. */
   @Test
   void oldEntriesAreLoadedForALaggingFollower() {
     Fixture leader = Fixture.ofThree().log(1, 1, 1, 1, 1, 1).tail(2).start().lead().persist();
@@ -338,10 +339,10 @@ class ReplicationTest {
     leader.forget().acknowledge(N3, 4);
     assertThat(leader.lastTo(N3, Append.class).throughSlot()).isEqualTo(8);
     leader.step(new Event.Loaded(load.loadId(), loaded));
-    assertThat(leader.out().traces).as("a load that nobody needs is told").isNotEmpty();
+    assertThat(leader.out().traces).as("an obsolete read is traced").isNotEmpty();
   }
 
-  /** The pipeline is full at its bound of batches, and again open when they are committed. */
+  /** The leader applies back-pressure at the batch limit, until batches are committed. */
   @Test
   void saturatesAtItsBound() {
     Fixture leader = Fixture.ofThree().config(pipeline(1 << 20, 64, 3)).start().leadAndCommit();
@@ -357,7 +358,7 @@ class ReplicationTest {
     assertThat(leader.status().lastSlot() - leader.status().commitSlot()).isEqualTo(6);
   }
 
-  /** Who does not lead refuses proposals and names the leader. */
+  /** A follower rejects proposals and redirects the client to the leader. */
   @Test
   void followerRefusesProposals() {
     Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).propose("x");
@@ -366,7 +367,7 @@ class ReplicationTest {
     assertThat(follower.saturated()).isFalse();
   }
 
-  /** Consensus time never goes back, whatever the leader's wall clock does. */
+  /** Consensus time is monotonic even if the leader's wall clock jumps back. */
   @Test
   void consensusTimeNeverGoesBack() {
     Fixture leader = Fixture.ofThree().log(1, 1).start().wallNanos(5).leadAndCommit();
@@ -379,7 +380,7 @@ class ReplicationTest {
     assertThat(times).contains(Fixture.WALL + 1_000_000);
   }
 
-  /** Indexes of commands go on through entries without commands. */
+  /** Entries without commands leave no gaps in the command indexes. */
   @Test
   void indexesAreDense() {
     Fixture leader = Fixture.ofThree().log(1, 1).start().leadAndCommit().propose("a").propose("b");

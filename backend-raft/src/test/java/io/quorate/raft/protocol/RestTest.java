@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Groups that have nothing to do hear their leader rarely, and are none the worse for it. */
+/** Tests that an idle group sends fewer heartbeats and still detects failures. */
 final class RestTest {
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final RaftConfig RESTING =
@@ -29,7 +29,7 @@ final class RestTest {
     return Fixture.ofThree().config(RESTING).start().leadAndCommit();
   }
 
-  /** One heartbeat, answered by these. */
+  /** Triggers one heartbeat and delivers replies from the given followers. */
   private static Append beat(Fixture leader, NodeId... answering) {
     leader.forget().tick();
     Append beat = leader.lastTo(N2, Append.class);
@@ -47,7 +47,7 @@ final class RestTest {
         return leader;
       }
     }
-    throw new AssertionError("it does not rest");
+    throw new AssertionError("the group did not become idle");
   }
 
   @Test
@@ -73,7 +73,7 @@ final class RestTest {
   @Test
   void aMajorityThatFellSilentInAPauseIsMissedSoonAfterIt() {
     Fixture leader = resting(N2, N3);
-    beat(leader); // unanswered, which nobody can know before the pause is over
+    beat(leader); // the missing replies are noticed only after the pause
     assertThat(beat(leader).pauseNanos()).isZero();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
     for (int i = 0; i < 20; i++) {

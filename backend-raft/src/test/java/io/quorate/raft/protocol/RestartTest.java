@@ -28,9 +28,9 @@ import io.quorate.raft.message.RaftMessage.VoteReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a restart finds after a crash at any point, and disks that forgot: paper §5.5, Figure 2. */
+/** Tests restarts after a crash or data loss (paper §5.5, Figure 2). */
 public final class RestartTest {
-  /** Paper §5.5: term, vote and log are as they were; commit is learnt again. */
+  /** Paper §5.5: term, vote and log are restored; the commit slot is learned from the leader. */
   @Test
   void takesUpWhatIsOnDisk() {
     Fixture replica = Fixture.ofThree().log(1, 2, 2).hardState(4, N3).start();
@@ -40,7 +40,7 @@ public final class RestartTest {
     assertThat(replica.status().durableSlot()).isEqualTo(3);
   }
 
-  /** Entries that were not durable are gone, and were never acknowledged. */
+  /** A crash loses entries that were not durable, and therefore never acknowledged. */
   @Test
   void whatWasNotSyncedIsGone() {
     Fixture replica = Fixture.ofThree().start().receive(N2, append(1, 0, 0, 1, 1));
@@ -51,7 +51,9 @@ public final class RestartTest {
     assertThat(replica.status().epoch()).isZero();
   }
 
-  /** Crash after a snapshot was stored, before the log was cut: the cut is made up for. */
+  /**
+   * A restart completes the log truncation if the replica crashed just after storing a snapshot.
+   */
   @Test
   void snapshotBeyondTheLogBecomesItsBeginning() {
     Fixture replica = Fixture.ofThree().log(1, 1).snapshot(snapshotOf(4, 1, 1, 3, 3)).start();
@@ -65,7 +67,7 @@ public final class RestartTest {
     assertThat(replica.status().durableSlot()).isEqualTo(4);
   }
 
-  /** A log that contains the snapshot's last entry is kept, and committed that far. */
+  /** A log that contains the snapshot's last entry is kept, and is committed up to that entry. */
   @Test
   void snapshotWithinTheLogCommitsThatFar() {
     Fixture replica = Fixture.ofThree().log(1, 1, 1).snapshot(snapshotOf(4, 1, 1)).start();
@@ -74,7 +76,7 @@ public final class RestartTest {
     assertThat(replica.out().writes).isEmpty();
   }
 
-  /** A log whose beginning no snapshot holds cannot be served from: the replica halts. */
+  /** The replica halts if no snapshot covers the compacted prefix of its log. */
   @Test
   void logWithoutItsSnapshotHalts() {
     Fixture replica = Fixture.ofThree();
@@ -84,7 +86,7 @@ public final class RestartTest {
     assertThat(replica.out().halts).hasSize(1);
   }
 
-  /** Term and vote that cannot be read: never restarted with term 0. */
+  /** A replica whose term and vote are unreadable must not restart in term 0. */
   @Test
   void damagedHardStateHalts() {
     Fixture replica = Fixture.ofThree();
@@ -107,7 +109,7 @@ public final class RestartTest {
     assertThat(replica.lastTo(N2, VoteReply.class)).isEqualTo(new VoteReply(2, false));
   }
 
-  /** It asks the leader where its log ends, and votes again once it durably has all of that. */
+  /** A recovering replica votes again once its log is durable up to the leader's last slot. */
   @Test
   void uncertainReplicaIsRepairedByTheLeader() {
     Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
@@ -124,7 +126,7 @@ public final class RestartTest {
     replica.receive(N2, new RepairGoal(1, query.nonce(), 9)).assertIgnored("RepairGoal");
   }
 
-  /** A goal of an earlier term's leader counts for nothing under the next. */
+  /** A recovery target from an earlier leader is invalid in the next term. */
   @Test
   void repairBeginsAnewUnderAnotherLeader() {
     Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
@@ -136,7 +138,7 @@ public final class RestartTest {
     assertThat(replica.sentTo(N3, RepairQuery.class)).hasSize(1);
   }
 
-  /** An acknowledgement from before the loss may come after the question: it is asked again. */
+  /** A stale acknowledgement may reach the leader after the query, so the query is repeated. */
   @Test
   void aLeaderThatStaysWrongAboutTheLogIsAskedAgain() {
     Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
@@ -151,7 +153,7 @@ public final class RestartTest {
     assertThat(replica.sentTo(N2, RepairQuery.class)).hasSize(2);
   }
 
-  /** The leader forgets what such a follower acknowledged, and feeds it anew. */
+  /** The leader resets a recovering follower's match index and resends the entries. */
   @Test
   void leaderFeedsAnUncertainFollowerAnew() {
     Fixture leader = Fixture.ofThree().log(1, 1).start().leadAndCommit();
@@ -164,7 +166,7 @@ public final class RestartTest {
     assertThat(leader.status().leader()).isEqualTo(N1);
   }
 
-  /** A restart proves nothing, however long the log is by then. */
+  /** A restart does not end recovery, even if the log has grown in the meantime. */
   @Test
   void uncertainReplicaStaysSoThroughRestarts() {
     Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start().persist();
@@ -181,8 +183,8 @@ public final class RestartTest {
   }
 
   /**
-   * Without its disk a replica does not know its votes: it waits for the leader's log, and until
-   * every other member has told a term; in the term that it is in by then it votes no more.
+   * After a disk loss, a replica does not know how it voted. It waits for the leader's log and for
+   * every other voter's term, and does not vote again in the current term.
    */
   @Test
   void replicaWithoutItsDiskVotesOnceAllHaveToldTheirTerms() {
@@ -193,8 +195,8 @@ public final class RestartTest {
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
     replica.receive(N3, new TermReply(2, nonce - 1)).assertIgnored("TermReply");
-    assertThat(replica.status().role()).as("n3 is silent").isEqualTo(Role.RECOVERING);
-    assertThat(replica.status().roleReason()).endsWith("silent so far: n3");
+    assertThat(replica.status().role()).as("n3 has not replied").isEqualTo(Role.RECOVERING);
+    assertThat(replica.status().roleReason()).endsWith("waiting for: n3");
     assertThat(replica.lastTo(N3, TermQuery.class).nonce()).isEqualTo(nonce);
 
     replica.receive(N3, new TermReply(2, nonce));
@@ -206,7 +208,9 @@ public final class RestartTest {
     assertThat(replica.lastTo(N3, VoteReply.class).granted()).isTrue();
   }
 
-  /** Until then a joining member may be a voter in its own log, and win with a lost vote. */
+  /**
+   * Before that commit, a joining member may be a voter in its own log and win with a lost vote.
+   */
   @Test
   void replicaWithoutItsDiskWaitsForACommitInTheLeadersTerm() {
     Fixture replica = Fixture.ofThree().diskLost().start().persist();
@@ -267,7 +271,7 @@ public final class RestartTest {
     assertThat(leader.status().commitSlot()).isEqualTo(5);
   }
 
-  /** Somebody is in a later term, in which the lost vote may have been given: its leader counts. */
+  /** The lost vote may belong to a peer's later term, so recovery waits for that term's leader. */
   @Test
   void replicaWithoutItsDiskFollowsTheLatestTerm() {
     Fixture replica = Fixture.ofThree().diskLost().start().persist();
@@ -279,7 +283,7 @@ public final class RestartTest {
     assertThat(replica.status().epoch()).isEqualTo(7);
   }
 
-  /** Whoever is asked for its term tells it, whatever the other's, and changes nothing. */
+  /** A TermQuery is answered regardless of the sender's term, and changes no state. */
   @Test
   void termsAreToldToWhoeverAsks() {
     Fixture replica = Fixture.ofThree().log(1, 4).start();

@@ -23,7 +23,7 @@ import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.sim.contract.RecordingEffects;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots and compaction: paper §7; dissertation §5.1 to §5.3. */
+/** Tests snapshots and log compaction (paper §7; dissertation §5.1 to §5.3). */
 public class SnapshotTest {
   private static final RaftConfig SMALL_CHUNKS = RaftConfig.defaults().with(new Snapshots(4, 0, 0));
 
@@ -31,7 +31,7 @@ public class SnapshotTest {
     return new SnapshotChunk(term, ref, offset, new byte[length]);
   }
 
-  /** A leader whose log begins behind slot 3, and who has just been refused by n3, at slot 3. */
+  /** Returns a leader that has compacted up to slot 3, and whose append n3 has just rejected. */
   private static Fixture leaderThatMustSendASnapshot(SnapshotRef ref) {
     Fixture leader = Fixture.ofThree().config(SMALL_CHUNKS).logBehind(ref).start().lead().persist();
     return leader.forget().receive(N3, reject(2, 3, 0, 0, 0));
@@ -54,7 +54,9 @@ public class SnapshotTest {
     leader.receive(N3, new SnapshotAck(2, "other", 8)).assertIgnored("SnapshotAck");
   }
 
-  /** When it is installed there, replication goes on behind it; no second snapshot. */
+  /**
+   * Once the follower has installed the snapshot, replication resumes without a second snapshot.
+   */
   @Test
   void goesOnBehindTheSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
@@ -66,7 +68,7 @@ public class SnapshotTest {
     assertThat(leader.out().chunkReads).isEmpty();
   }
 
-  /** While it receives a snapshot, the follower hears heartbeats that claim nothing. */
+  /** During a snapshot transfer, the follower receives empty heartbeats at slot 0. */
   @Test
   void heartbeatsGoOnDuringATransfer() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
@@ -77,7 +79,7 @@ public class SnapshotTest {
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("snapshot");
   }
 
-  /** A chunk that got lost is sent again; the transfer is not begun anew. */
+  /** A lost chunk is resent without restarting the transfer. */
   @Test
   void lostChunkIsSentAgain() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -92,7 +94,7 @@ public class SnapshotTest {
     assertThat(leader.out().chunkReads).allSatisfy(r -> assertThat(r.offset()).isEqualTo(4));
   }
 
-  /** A snapshot that is gone is replaced by the newest one. */
+  /** If the snapshot is deleted during its transfer, the leader sends the newest one. */
   @Test
   void prunedSnapshotIsReplaced() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -106,7 +108,7 @@ public class SnapshotTest {
     assertThat(leader.out().chunkReads.get(1).snapshot()).isEqualTo(newer);
   }
 
-  /** Paper Figure 13: chunks are written one after the other; the sender is told where to go on. */
+  /** Paper Figure 13: chunks are written in order, and each reply carries the next offset. */
   @Test
   void receivesChunksInOrder() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -116,17 +118,19 @@ public class SnapshotTest {
         .as("the first chunk is missing")
         .isZero();
     follower.receive(N2, chunk(1, ref, 0, 4)).receive(N2, chunk(1, ref, 0, 4));
-    assertThat(follower.out().chunkWrites).as("repeated while it is written").hasSize(1);
+    assertThat(follower.out().chunkWrites).as("a duplicate chunk is ignored").hasSize(1);
     follower.step(new Event.SnapshotReceived(ref, 4, false));
     assertThat(follower.lastTo(N2, SnapshotAck.class)).isEqualTo(new SnapshotAck(1, ref.id(), 4));
     follower.receive(N2, chunk(1, ref, 0, 4));
     assertThat(follower.lastTo(N2, SnapshotAck.class).nextOffset())
-        .as("a sender that begins anew is resumed")
+        .as("a restarted transfer resumes at the last offset")
         .isEqualTo(4);
     assertThat(follower.out().chunkWrites).hasSize(1);
   }
 
-  /** Paper Figure 13, rule 7: the log goes, in one write, before the state machine is reset. */
+  /**
+   * Paper Figure 13, rule 7: the log is discarded in one write before the state machine is reset.
+   */
   @Test
   void completeSnapshotReplacesTheLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 3, 3, 3);
@@ -159,7 +163,7 @@ public class SnapshotTest {
     assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(2);
   }
 
-  /** A snapshot of what is committed already is answered with what is there. */
+  /** A snapshot of already committed entries is acknowledged without being stored. */
   @Test
   void staleSnapshotIsAnswered() {
     Fixture follower = Fixture.ofThree().log(1, 1, 1).start().receive(N2, append(1, 3, 3, 1, 1, 1));
@@ -169,7 +173,7 @@ public class SnapshotTest {
     assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(1);
   }
 
-  /** A snapshot that arrives while the log catches up is not installed over it. */
+  /** A snapshot is not installed if the log catches up during the transfer. */
   @Test
   void snapshotOvertakenByTheLogIsNotInstalled() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
@@ -179,10 +183,10 @@ public class SnapshotTest {
     assertThat(follower.out().installs).isEmpty();
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
     follower.step(new Event.SnapshotReceived(ref, 4, true));
-    assertThat(follower.out().traces).as("a second report is told").isNotEmpty();
+    assertThat(follower.out().traces).as("a duplicate completion is traced").isNotEmpty();
   }
 
-  /** Paper §7: the log before a snapshot goes, but not what live followers still need. */
+  /** Paper §7: compaction drops entries covered by a snapshot, unless live followers need them. */
   @Test
   void compactionKeepsWhatLiveFollowersNeed() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 1));
@@ -190,13 +194,15 @@ public class SnapshotTest {
     leader.acknowledge(N2, 7).acknowledge(N3, 4).step(new Event.Applied(7)).forget();
     SnapshotRef ref = snapshotOf(4, 1, 1, 1, 1, 1);
     leader.step(new Event.SnapshotSaved(ref));
-    assertThat(leader.status().firstSlot()).as("n3 has 4, one slot is kept").isEqualTo(4);
+    assertThat(leader.status().firstSlot())
+        .as("retains one slot before n3's next slot")
+        .isEqualTo(4);
     assertThat(leader.out().writes.get(0).base()).isNotNull();
     leader.pass(10_000).acknowledge(N2, 7).step(new Event.SnapshotSaved(ref));
-    assertThat(leader.status().firstSlot()).as("n3 is silent").isEqualTo(6);
+    assertThat(leader.status().firstSlot()).as("n3 is unresponsive").isEqualTo(6);
   }
 
-  /** What is kept for followers is bounded in bytes. */
+  /** The log retained for lagging followers has a size limit. */
   @Test
   void compactionIsBoundedInBytes() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 0, 1000));
@@ -205,7 +211,7 @@ public class SnapshotTest {
     assertThat(leader.status().firstSlot()).isEqualTo(6);
   }
 
-  /** The hash at the cut is read back when it has left the memory. */
+  /** The hash at the compaction point is read from disk if it is no longer in memory. */
   @Test
   void cutReadsTheHashBack() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 3));
@@ -226,7 +232,7 @@ public class SnapshotTest {
     assertThat(leader.status().firstSlot()).isEqualTo(4);
   }
 
-  /** While a snapshot is on its way, what follows it is kept, so that no second one is needed. */
+  /** Entries after a snapshot in transfer are retained, so that no second snapshot is needed. */
   @Test
   void compactionWaitsForATransfer() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -240,7 +246,10 @@ public class SnapshotTest {
     assertThat(leader.status().self()).isEqualTo(N1);
   }
 
-  /** A follower that was silent meanwhile needs the newer snapshot as well, and gets it. */
+  /**
+   * If the log is compacted while the follower is unresponsive, it also receives the newer
+   * snapshot.
+   */
   @Test
   void cutBeyondTheTransferLeadsToAnotherSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
@@ -257,7 +266,9 @@ public class SnapshotTest {
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("replicate");
   }
 
-  /** Else a follower whose transfer takes long gets one snapshot after the other. */
+  /**
+   * Without these entries, a follower with a slow transfer would need one snapshot after another.
+   */
   @Test
   public void theLogBehindASentSnapshotIsKept() {
     Fixture leader = leaderThatMustSendASnapshot(snapshotOf(4, 1, 1, 1));
@@ -266,6 +277,6 @@ public class SnapshotTest {
         new SnapshotRef(
             "newer", 4, 2, leader.entry(4).hash(), 3, Fixture.WALL, new byte[0], 8, new byte[32]);
     leader.step(new Event.SnapshotSaved(newer));
-    assertThat(leader.status().firstSlot()).as("what n3 needs next").isEqualTo(4);
+    assertThat(leader.status().firstSlot()).as("first retained slot").isEqualTo(4);
   }
 }

@@ -16,9 +16,11 @@ import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import io.quorate.raft.message.RaftMessage.VoteReply;
 import org.junit.jupiter.api.Test;
 
-/** Handing leadership over: dissertation §3.10; and away from a disk that does not answer. */
+/** Tests leadership transfer (dissertation §3.10), on request and after a disk stall. */
 class TransferTest {
-  /** Dissertation §3.10: stop proposing, catch the target up, then tell it to campaign. */
+  /**
+   * Dissertation §3.10: the leader stops proposing, catches the target up, and sends TimeoutNow.
+   */
   @Test
   void targetIsToldOnceItHasTheWholeLog() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("x").persist();
@@ -30,10 +32,10 @@ class TransferTest {
     leader.acknowledge(N2, 3);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).containsExactly(new TimeoutNow(1));
     leader.acknowledge(N2, 3);
-    assertThat(leader.sentTo(N2, TimeoutNow.class)).as("told once").hasSize(1);
+    assertThat(leader.sentTo(N2, TimeoutNow.class)).as("sent only once").hasSize(1);
   }
 
-  /** Dissertation §3.10: the target campaigns at once, without asking before. */
+  /** Dissertation §3.10: the target starts an election immediately, without a pre-vote. */
   @Test
   void targetCampaignsAtOnce() {
     Fixture target = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
@@ -45,7 +47,10 @@ class TransferTest {
     assertThat(stranger.status().epoch()).isEqualTo(1);
   }
 
-  /** Dissertation §4.2.3: voters believe a candidate whom the leader sent, though they hear it. */
+  /**
+   * Dissertation §4.2.3: during a transfer, voters grant their votes even though the leader is
+   * active.
+   */
   @Test
   void votersDoNotWaitForATransfer() {
     Fixture voter = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
@@ -53,7 +58,7 @@ class TransferTest {
     assertThat(voter.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true));
   }
 
-  /** The old leader follows, and the operator is told. */
+  /** The old leader becomes a follower and completes the admin request. */
   @Test
   void operatorIsToldWhenItIsDone() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -64,7 +69,7 @@ class TransferTest {
     assertThat(leader.lastTo(N2, VoteReply.class).granted()).isTrue();
   }
 
-  /** Dissertation §3.10: after an election timeout the leader gives up and goes on. */
+  /** Dissertation §3.10: the leader aborts the transfer after an election timeout and resumes. */
   @Test
   void transferIsAbortedInTime() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit();
@@ -78,7 +83,7 @@ class TransferTest {
     assertThat(leader.status().lastSlot()).isEqualTo(3);
   }
 
-  /** Without a name, whoever is furthest takes over; itself and strangers are answered. */
+  /** The default target is the most up-to-date follower. Invalid requests are rejected. */
   @Test
   void choosesWhoIsFurthest() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("x").persist();
@@ -97,7 +102,6 @@ class TransferTest {
     assertThat(follower.out().admins).containsEntry(notLeader, "NOT_LEADER");
   }
 
-  /** A group of one has nobody to hand over to. */
   @Test
   void groupOfOneCannotHandOver() {
     Fixture alone = Fixture.ofGroup(1).start().tick().persist().persist();
@@ -105,18 +109,19 @@ class TransferTest {
     assertThat(alone.out().admins).containsEntry(request, "UNSUPPORTED");
   }
 
-  /** A leader whose disk does not answer hands over to somebody with a better one. */
   @Test
   void stalledDiskGivesLeadershipAway() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("stuck");
     for (int i = 0; i < 41; i++) {
       leader.tick().acknowledge(N2, 3).acknowledge(N3, 3);
     }
-    assertThat(leader.out().commits).as("the others have it").containsExactly(3L);
+    assertThat(leader.out().commits).as("committed by the followers").containsExactly(3L);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
   }
 
-  /** If nobody takes over in time, it steps down, and does not campaign while the stall lasts. */
+  /**
+   * If the transfer times out, the leader steps down and does not campaign until its disk recovers.
+   */
   @Test
   void stalledDiskStepsDownAndStaysDown() {
     Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("stuck");

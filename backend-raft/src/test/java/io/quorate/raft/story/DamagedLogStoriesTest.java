@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Entries rot on the disks of replicas; whoever has them whole gives them back. */
+/** Tests that corrupt log entries are repaired from intact copies on peers. */
 public final class DamagedLogStoriesTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 
-  /** Memory holds next to nothing of the log, so that the disk is read. */
+  /** Uses a tiny in-memory log window, so that entries are read from disk. */
   private static Scenario.Builder forgetful() {
     RaftConfig config =
         RaftConfig.defaults().with(new RaftConfig.Pipeline(4_000, 8, 64_000, 32, 1 << 20, 1_000));
@@ -35,7 +35,7 @@ public final class DamagedLogStoriesTest {
     return DamagedLogStories.limits(snapshotEveryLogBytes, 2, 1_000).withScrubEvery(scrubEvery);
   }
 
-  @Test // what is damaged on a follower is fetched, and applied only then
+  @Test // A follower fetches corrupt entries from peers before it applies them.
   void aFollowerIsMended() {
     Scenario s = forgetful().start();
     s.puts(1, 30, 100);
@@ -48,7 +48,7 @@ public final class DamagedLogStoriesTest {
     assertThat(s.count("disk.restart with faulty slots")).isPositive();
   }
 
-  @Test // a leader that restarts with damage is mended by those who follow
+  @Test // A leader that restarts with corrupt entries repairs them from its peers.
   void aLeaderIsMended() {
     Scenario s = forgetful().start();
     s.puts(1, 30, 100);
@@ -60,7 +60,7 @@ public final class DamagedLogStoriesTest {
     checkRepaired(s);
   }
 
-  @Test // each has lost something else, all of them restart at once
+  @Test // Each replica has different corrupt entries, and all restart at once.
   void allAreDamagedInDifferentPlaces() {
     Scenario s = forgetful().start();
     s.puts(1, 30, 100);
@@ -76,7 +76,7 @@ public final class DamagedLogStoriesTest {
     checkRepaired(s);
   }
 
-  @Test // sends of a damaged entry wait for its repair, and a load that it cut short waits
+  @Test // A disk read that hits a corrupt entry pauses replication until the entry is repaired.
   void whatALeaderCannotReadIsMendedBeforeItIsSent() {
     Scenario s = forgetful().start();
     s.puts(1, 3, 100);
@@ -90,7 +90,7 @@ public final class DamagedLogStoriesTest {
     assertThat(s.count("log.damage met")).isPositive();
   }
 
-  @Test // a scrub finds what nobody reads, and a misdirected write is damage
+  @Test // A scrub detects corruption and misdirected writes in entries that are never read.
   void aScrubFindsWhatNobodyReads() {
     Scenario s = forgetful().limits(limits(1 << 30, Duration.ofSeconds(2))).start();
     s.puts(1, 30, 100);
@@ -99,13 +99,13 @@ public final class DamagedLogStoriesTest {
     assertThat(disk.misdirect(9, 10)).isTrue();
     SimNode follower = s.follower(1);
     checkRepaired(s);
-    s.run(SOON); // to the end of the scrub
+    s.run(SOON); // let the scrub finish
     Map<String, Long> counters = Objects.requireNonNull(follower.report()).counters();
     assertThat(counters.get("log_scrubs")).isPositive();
     assertThat(counters.get("entries_repaired")).isEqualTo(2);
   }
 
-  @Test // others have only a snapshot in the place of what is damaged
+  @Test // The peers have already compacted the corrupt entries.
   void aSnapshotStandsForWhatOthersForgot() {
     RaftConfig config =
         RaftConfig.defaults()
@@ -141,7 +141,7 @@ public final class DamagedLogStoriesTest {
         () -> RaftWorlds.with(RaftConfig.defaults()));
   }
 
-  @Test // nobody else has it, and all say so: it was never committed
+  @Test // All peers nack the entry, which proves that it was never committed.
   void anEntryThatWasNeverCommittedIsGivenUp() {
     Scenario s = forgetful().start();
     s.puts(1, 10, 100);
@@ -152,24 +152,25 @@ public final class DamagedLogStoriesTest {
     s.happens("isolate " + leader.id() + " for 100ms");
     long slot = leader.disk().lastSlot() + 1;
     Pending lost = s.client(1).put(1, 77);
-    s.until(() -> leader.disk().lastSlot() >= slot, SOON, "the leader alone has the entry");
+    s.until(() -> leader.disk().lastSlot() >= slot, SOON, "only the leader has the entry");
     s.crash(leader);
     s.crash(others.get(0));
     s.run(Duration.ofSeconds(1));
     rot(leader, slot);
     s.restart(leader);
     s.restart(others.get(0));
-    s.until(() -> s.cluster().leader() == leader, SOON, "only its log is long enough to lead");
+    s.until(
+        () -> s.cluster().leader() == leader, SOON, "the replica with the longest log is elected");
     s.run(SOON);
-    assertThat(leader.disk().isDamaged(slot)).as("one denial is not enough").isTrue();
+    assertThat(leader.disk().isDamaged(slot)).as("one nack is not enough").isTrue();
     assertThat(s.count("note.raft repair discard")).isZero();
     s.restart(others.get(1));
-    s.until(() -> s.count("note.raft repair discard") > 0, SOON, "the entry is given up");
-    s.until(lost::isDone, Duration.ofSeconds(20), "the client learns what became of it");
+    s.until(() -> s.count("note.raft repair discard") > 0, SOON, "the entry is discarded");
+    s.until(lost::isDone, Duration.ofSeconds(20), "the client learns the outcome");
     checkRepaired(s);
   }
 
-  @Test // two copies of a committed entry are damaged; the third replica never had it
+  @Test // Both copies of a committed entry are corrupt, and the third replica never had it.
   void whatTwoHaveLostIsNeverDenied() {
     Scenario s = forgetful().start();
     s.puts(1, 10, 100);

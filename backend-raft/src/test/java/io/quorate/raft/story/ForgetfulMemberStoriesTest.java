@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-/** A member that comes back without its memory would deny what it has acknowledged. */
+/** Tests that a member that has lost acknowledged writes is excluded from quorums. */
 public final class ForgetfulMemberStoriesTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 
@@ -28,7 +28,7 @@ public final class ForgetfulMemberStoriesTest {
     tell((node, copy) -> node.wipe());
   }
 
-  /** Two have the newest write; one of them forgets it, while the other is away. */
+  /** Two replicas store the latest write. One of them loses it while the other is down. */
   private static void tell(BiConsumer<SimNode, SimDisk.Copy> forget) {
     Scenario s = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).nodes(3).seed(7).start();
     s.await(s.client(1).put(1, 10));
@@ -39,7 +39,7 @@ public final class ForgetfulMemberStoriesTest {
     SimDisk.Copy copy = forgetful.disk().copy();
     s.crash(forgetful);
     s.restart(forgetful);
-    s.until(forgetful::isKnownToAll, SOON, "all have met it");
+    s.until(forgetful::isKnownToAll, SOON, "all peers have completed the handshake");
     s.crash(lagging);
     s.await(s.client(1).put(1, 11));
     s.crash(leader);
@@ -47,12 +47,12 @@ public final class ForgetfulMemberStoriesTest {
     forget.accept(forgetful, copy);
     s.restart(forgetful);
     s.restart(lagging);
-    s.until(forgetful::isAside, SOON, "it learns that it has forgotten");
+    s.until(forgetful::isAside, SOON, "the replica detects its data loss");
     s.crash(forgetful);
     s.restart(forgetful);
     s.run(Duration.ofSeconds(3));
-    assertThat(forgetful.isAside()).as("a restart changes nothing").isTrue();
-    assertThat(s.cluster().leader()).as("one of three is no quorum").isNull();
+    assertThat(forgetful.isAside()).as("still excluded after a restart").isTrue();
+    assertThat(s.cluster().leader()).as("one of three is not a quorum").isNull();
 
     s.restart(leader);
     Pending read = s.client(2).get(1);

@@ -6,7 +6,7 @@ import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.contract.GoldenTrace;
 
-/** The protocol in its own words. */
+/** Compares the protocol's traces with golden files. */
 final class GoldenTraceTest implements GoldenTrace {
   @Override
   public SimBackend backend() {

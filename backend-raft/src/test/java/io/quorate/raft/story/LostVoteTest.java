@@ -16,7 +16,7 @@ import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A replica votes and then loses its disk, and with it the promise to reject earlier terms. */
+/** Tests a replica that votes and then loses its disk, including its current term. */
 public final class LostVoteTest {
   private static final Duration SOON = Duration.ofSeconds(2);
   private static final Duration LATE = Duration.ofSeconds(5);
@@ -108,7 +108,7 @@ public final class LostVoteTest {
     s.until(() -> status(node).role() == Role.FOLLOWER, SOON, node.id() + " recovers");
   }
 
-  /** The candidate is no member in the leader's log, so the recovering replica does not ask it. */
+  /** The leader's log has removed the candidate, so the recovering replica does not query it. */
   @Test // Rule: Ask the voters of a committed configuration
   public void aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite() {
     s = group(4);
@@ -131,7 +131,7 @@ public final class LostVoteTest {
     s.until(() -> status(leader).lastSlot() > joint, SOON, "the final configuration is appended");
     link(leaving, leader).cut();
     link(leaving, slow).single(1, LATE.toNanos());
-    s.until(() -> status(voter).epoch() == term, SOON, "the voter is asked");
+    s.until(() -> status(voter).epoch() == term, SOON, "the voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.pause(leaving);
 
@@ -143,7 +143,7 @@ public final class LostVoteTest {
     s.restart(voter);
     s.run(SOON);
     Pending write = s.client(1).put(1, 2);
-    s.until(() -> status(slow).epoch() == term, LATE, "the last voter is asked");
+    s.until(() -> status(slow).epoch() == term, LATE, "the last voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.resume(leaving);
     s.until(leaving::isLeader, SOON, "the leaving member is elected");

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One failure each, told in order. */
+/** Scripted Raft scenarios, each with a single kind of failure. */
 final class RaftStoriesTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 
@@ -36,7 +36,7 @@ final class RaftStoriesTest {
     s.check();
   }
 
-  @Test // §5.1: the group goes on without its leader, and the leader learns that it was deposed
+  @Test // §5.1: the majority elects a new leader, and the old one steps down.
   void anIsolatedLeaderCommitsNothingAndIsReplaced() {
     Scenario s = story().start();
     s.await(s.client(1).put(1, 10));
@@ -64,39 +64,39 @@ final class RaftStoriesTest {
     SimNode s1 = s.leader();
     SimNode s2 = s.follower(1);
     List<SimNode> rest = s.cluster().nodes().stream().filter(n -> n != s1 && n != s2).toList();
-    // (a) s1 has an entry that only s2 got.
+    // (a) s1 replicates an entry only to s2.
     s.partition(s1, s2);
     final long slot = s1.disk().lastSlot() + 1;
     Pending lost = s.client(1).put(1, 11);
     s.until(() -> s2.disk().lastSlot() >= slot, SOON, "s2 has the entry");
     s.crash(s1);
     s.crash(s2);
-    // (b) another leads a later term; what it appends stays with it.
+    // (b) s5 leads a later term, but replicates none of its entries.
     s.until(() -> s.cluster().leader() != null, SOON, "one of the other three leads");
     SimNode s5 = s.leader();
     s.isolate(s5);
     s.run(Duration.ofMillis(50));
     s.crash(s5);
-    // (c) s1 is back and spreads its old entry to a majority, but no entry of its own term.
+    // (c) s1 restarts and replicates its old entry to a majority, but none of its new term.
     for (SimNode node : rest) {
       s.crash(node);
     }
     s.heal();
     s.crash(s5);
     SimNode s3 = rest.stream().filter(n -> n != s5).findFirst().orElseThrow();
-    s.until(() -> s3.disk().lastSlot() >= slot, SOON, "the old entry has spread");
-    // (d) everybody crashes, and whoever is elected now decides.
+    s.until(() -> s3.disk().lastSlot() >= slot, SOON, "the old entry is replicated");
+    // (d) All replicas crash, and the next leader determines whether the entry survives.
     s.cluster().nodes().forEach(s::crash);
     for (SimNode node : rest) {
       s.restart(node);
     }
     s.until(() -> s.cluster().leader() != null, SOON, "three of five elect a leader");
     s.heal();
-    s.until(lost::isDone, Duration.ofSeconds(20), "the client learns what became of it");
+    s.until(lost::isDone, Duration.ofSeconds(20), "the client learns the outcome");
     s.check();
   }
 
-  @Test // §9.6: pre-vote keeps a node that comes and goes from deposing the leader
+  @Test // §9.6: pre-vote prevents a flapping node from deposing the leader.
   void aFlappingNodeDeposesNobody() {
     Scenario s = story().nodes(5).start();
     s.await(s.client(1).put(1, 10));
@@ -112,7 +112,7 @@ final class RaftStoriesTest {
     s.check();
   }
 
-  @Test // §6.2: a leader that is not heard back from steps down
+  @Test // §6.2: a leader that receives no replies steps down.
   void aLeaderThatHearsNobodyStepsDown() {
     Scenario s = story().start();
     s.await(s.client(1).put(1, 10));
@@ -124,7 +124,7 @@ final class RaftStoriesTest {
     s.check();
   }
 
-  @Test // a follower that hears others, but not the leader, neither stops nor deposes it
+  @Test // A follower that is cut off only from the leader neither blocks nor deposes it.
   void oneBrokenLinkDisturbsNobody() {
     Scenario s = story().start();
     SimNode leader = s.leader();
@@ -137,7 +137,7 @@ final class RaftStoriesTest {
     s.check();
   }
 
-  @Test // a leader whose disk hangs hands over, and the group goes on
+  @Test // A leader with a stalled disk transfers leadership, so the group stays available.
   void aStalledDiskOfTheLeaderStopsNobody() {
     Scenario s = story().start();
     s.await(s.client(1).put(1, 10));
@@ -150,13 +150,13 @@ final class RaftStoriesTest {
     s.check();
   }
 
-  @Test // a frozen leader that thaws believes to lead, and may harm nobody
+  @Test // A leader that resumes after a pause does not yet know that it was deposed.
   void aThawedLeaderServesNothingStale() {
     Scenario s = story().start();
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
     s.pause(old);
-    s.until(() -> s.cluster().leader() != null, SOON, "another leads");
+    s.until(() -> s.cluster().leader() != null, SOON, "a new leader is elected");
     s.await(s.client(2).put(1, 11));
     Pending read = s.client(1).get(1);
     s.resume(old);
@@ -175,7 +175,7 @@ final class RaftStoriesTest {
     return Scenario.of(RaftWorlds.with(config)).seed(5).limits(tiny).start();
   }
 
-  @Test // §7: a follower whose entries are gone gets a snapshot, then the rest of the log
+  @Test // §7: a follower that needs compacted entries gets a snapshot, then the rest of the log.
   void aLaggingFollowerGetsASnapshotWhileTheLogIsCut() {
     Scenario s = withTinySnapshots(1 << 16);
     s.puts(1, 5, 100);
@@ -191,7 +191,7 @@ final class RaftStoriesTest {
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // §7: the transfer takes so long that the log behind the snapshot is gone when it ends
+  @Test // §7: the entries after the snapshot are compacted before its transfer ends.
   void aSnapshotThatIsOldWhenItArrivesIsFollowedByANewerOne() {
     Scenario s = withTinySnapshots(64);
     s.puts(1, 5, 100);
@@ -199,14 +199,15 @@ final class RaftStoriesTest {
     s.crash(lagging);
     s.puts(1, 60, 100);
     s.restart(lagging);
-    s.until(() -> s.count("snapshot.chunk written") > 5, SOON, "a snapshot is on its way");
+    s.until(
+        () -> s.count("snapshot.chunk written") > 5, SOON, "a snapshot transfer is in progress");
     s.isolate(lagging);
     s.puts(1, 60, 100);
     s.check();
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // §7: one snapshot is kept, and the next is taken before it has arrived, again and again
+  @Test // §7: only one snapshot is retained, and several new ones are taken during its transfer.
   void aSnapshotIsNotPrunedUnderItsTransfer() {
     Scenario s = withTinySnapshots(16, 1);
     s.puts(1, 5, 100);
@@ -214,29 +215,30 @@ final class RaftStoriesTest {
     s.crash(lagging);
     s.puts(1, 60, 100);
     s.restart(lagging);
-    s.until(() -> s.count("snapshot.chunk written") > 0, SOON, "a snapshot is on its way");
+    s.until(
+        () -> s.count("snapshot.chunk written") > 0, SOON, "a snapshot transfer is in progress");
     final long saved = s.count("snapshot.saved");
     int writes = 0;
     for (; writes < 600 && s.count("snapshot.installed") == 0; writes++) {
-      s.puts(2, 1, 100); // the load never pauses, so neither do the snapshots
+      s.puts(2, 1, 100); // continuous load keeps triggering snapshots
     }
     assertThat(s.count("snapshot.saved"))
-        .as("others were taken meanwhile")
+        .as("snapshots taken during the transfer")
         .isGreaterThanOrEqualTo(saved + 4);
     assertThat(s.count("snapshot.installed")).as("after %s writes", writes).isPositive();
     s.check();
   }
 
-  @Test // a crash inside a turn leaves what was written and what was sent, and no more
+  @Test // A crash within an event loop iteration keeps only the completed writes and sends.
   void crashesInsideTurnsLoseNothing() {
     Scenario s = story().start();
     for (int effects = 1; effects <= 12; effects++) {
       s.await(s.client(1).add(1, 1));
-      s.until(() -> s.cluster().leader() != null, Duration.ofSeconds(20), "somebody leads");
+      s.until(() -> s.cluster().leader() != null, Duration.ofSeconds(20), "a leader is elected");
       SimNode leader = s.leader();
       s.crashWithin(leader, effects);
       Pending write = s.client(1).add(1, 1);
-      s.until(write::isDone, Duration.ofSeconds(20), "the client is answered");
+      s.until(write::isDone, Duration.ofSeconds(20), "the write completes");
       s.heal();
     }
     Pending read = s.client(2).get(1);
@@ -245,7 +247,7 @@ final class RaftStoriesTest {
     s.check();
   }
 
-  @Test // a session that expired says nothing about a command that was sent while it lived
+  @Test // Session expiry does not prove that an earlier command was not applied.
   void aCommandWhoseAnswerWasLostIsNotCalledRefusedWhenItsSessionExpires() {
     Scenario s = story().start();
     var shortLived = new SessionOptions(SessionOptions.Order.NONE, Duration.ofSeconds(1));
@@ -261,12 +263,13 @@ final class RaftStoriesTest {
       s.puts(2, 1, 0);
     }
     s.heal();
-    s.until(write::isDone, Duration.ofSeconds(20), "the client learns that its session is gone");
+    s.until(
+        write::isDone, Duration.ofSeconds(20), "the client learns that its session has expired");
     assertThat(write.isIndeterminate()).isTrue();
     s.check();
   }
 
-  @Test // a bounded read counts the time that the leader's word was under way
+  @Test // The staleness of a bounded read includes the heartbeat's network delay.
   void aLateWordOfTheLeaderIsNotFresh() {
     Scenario s = story().start();
     s.puts(1, 5, 0);
@@ -275,7 +278,7 @@ final class RaftStoriesTest {
     for (int i = 0; i < 50; i++) {
       s.await(s.client(1).put(1, 100 + i));
       for (int client = 2; client <= 4; client++) {
-        // Whichever replica each asks: the ledger knows what it must have seen.
+        // The history checker verifies the bound, whichever replica serves the read.
         s.client(client).get(1, ReadConsistency.bounded(Duration.ofMillis(120)));
       }
       s.run(Duration.ofMillis(37));

@@ -20,12 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A command that is sent again is executed once, and as a rule logged once. */
+/** Tests that a retried command is executed once, and normally logged only once. */
 final class RepeatedCommandsTest {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final byte[] NOT_A_COMMAND_OF_THE_STORE = {1, 2, 3};
 
-  /** The caller of one sending. */
+  /** Records the replies to one request. */
   private static final class Caller implements ReplySink {
     private final List<String> answers = new ArrayList<>();
     private byte[] result = {};
@@ -63,7 +63,7 @@ final class RepeatedCommandsTest {
   }
 
   private String answer(Caller caller) {
-    s.until(() -> !caller.answers.isEmpty(), SOON, "the caller is answered");
+    s.until(() -> !caller.answers.isEmpty(), SOON, "a reply arrives");
     assertThat(caller.answers).hasSize(1);
     return caller.answers.get(0);
   }
@@ -123,7 +123,7 @@ final class RepeatedCommandsTest {
     s.check();
   }
 
-  @Test // what the last leader knew is not known here: logged again, and told apart at apply
+  @Test // A new leader logs the retry again, and deduplicates it when it is applied.
   void aNewLeaderLogsItAgainAndExecutesItOnce() {
     long session = openSession();
     SimNode old = s.leader();
@@ -132,7 +132,8 @@ final class RepeatedCommandsTest {
     Caller transfer = new Caller();
     old.ask(door -> door.admin(new AdminCommand.TransferLeadership(null), transfer, 0));
     SimNode next = s.untilAnotherLeads(SOON, old);
-    s.until(() -> applied(next) == logged, SOON, "it has applied what the last leader had");
+    s.until(
+        () -> applied(next) == logged, SOON, "the new leader has applied the old leader's entries");
     assertThat(answer(send(next, session, 1))).isEqualTo(first);
     assertThat(applied(next)).isEqualTo(logged + 1);
     assertThat(answeredAgain(next)).isZero();
@@ -140,7 +141,7 @@ final class RepeatedCommandsTest {
     s.check();
   }
 
-  @Test // a leader that is cut off: nobody can tell of the first; the second was surely not logged
+  @Test // On an isolated leader, the first attempt is indeterminate and the retry is never logged.
   void whoWaitsForALeaderThatIsDeposedIsSentElsewhere() {
     long session = openSession();
     SimNode old = s.leader();
@@ -153,7 +154,7 @@ final class RepeatedCommandsTest {
     s.check();
   }
 
-  @Test // its predecessor is missing: refused, and looked at afresh when it comes again
+  @Test // An out-of-order command is rejected, and is evaluated again when it is retried.
   void whatWasRefusedAtApplyIsNotWaitedFor() {
     long session = openSession();
     SimNode leader = s.leader();
@@ -168,7 +169,8 @@ final class RepeatedCommandsTest {
     s.check();
   }
 
-  @Test // a sign of life belongs into the log, or the session expires although its client speaks
+  // The retry must be logged as session activity, or an active client's session would expire.
+  @Test
   void aSessionThatWasSilentForLongIsHeardInTheLog() {
     var options = new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3));
     SimNode leader = s.leader();
@@ -177,9 +179,9 @@ final class RepeatedCommandsTest {
     long logged = applied(leader);
     for (int i = 0; i < 8; i++) {
       s.run(Duration.ofMillis(1100));
-      assertThat(answer(send(leader, session, 1))).as("after %s silences", i).isEqualTo(first);
+      assertThat(answer(send(leader, session, 1))).as("after %s idle periods", i).isEqualTo(first);
     }
-    // Or more: the leader's own commands that expire sessions count, too.
+    // The leader's session expiry commands may add further entries.
     assertThat(applied(leader)).isGreaterThanOrEqualTo(logged + 8);
     assertThat(answeredAgain(leader)).isZero();
     s.check();

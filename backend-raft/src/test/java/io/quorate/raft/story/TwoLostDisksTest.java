@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Two replicas of five lose their disks. */
+/** Tests recovery when two of five replicas lose their disks. */
 public final class TwoLostDisksTest {
   private static final Duration SOON = Duration.ofSeconds(2);
 
@@ -86,7 +86,7 @@ public final class TwoLostDisksTest {
     s.check();
   }
 
-  /** The survivor answers the voter's TermQuery before it has heard of the term. */
+  /** The survivor answers the voter's TermQuery before it learns of the new term. */
   private void loseVoterDiskAfterItsVote(long term) {
     link(candidate, leader).cut();
     link(candidate, bystander).cut();
@@ -102,7 +102,7 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(80));
   }
 
-  /** The candidate answers the voter's TermQuery after it has forgotten that it led. */
+  /** The candidate answers the voter's TermQuery after losing the record of its term. */
   private void loseCandidateDiskAfterItsElection(long term) {
     link(survivor, leader).cut();
     link(candidate, survivor).unclog();

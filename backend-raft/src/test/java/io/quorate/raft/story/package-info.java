@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Failures of a Raft group, each told in order on whole replicas in virtual time. */
+/** Scripted failure scenarios for simulated Raft groups. */
 @NullMarked
 package io.quorate.raft.story;
 

@@ -9,7 +9,7 @@ import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Checks that the divergence scenarios find each mistake in the runtime. */
+/** Checks that the divergence scenarios detect each injected runtime bug. */
 @Tag("full")
 final class DivergenceMutantsTest implements MutantSuite {
   @Override

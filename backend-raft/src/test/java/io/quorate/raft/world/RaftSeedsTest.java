@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole groups under seeded faults. A seed that fails here becomes a story before it is mended. */
+/**
+ * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ */
 final class RaftSeedsTest implements SwarmContract {
   private static final Simulation SWARM =
       Simulation.of(RaftWorlds.swarm()).time(Duration.ofSeconds(10));
@@ -56,7 +58,7 @@ final class RaftSeedsTest implements SwarmContract {
             "node.disk lost");
   }
 
-  /** Members come and go while replicas do, and at the worst moments. */
+  /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
   void groupsThatChangeMeetTheRareEventsAndStayRight() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
@@ -69,28 +71,33 @@ final class RaftSeedsTest implements SwarmContract {
             "members.removed stops");
   }
 
-  // 1251: a snapshot overtook a read-back of committed entries. 1344: a follower was sent a
-  // snapshot for so long that the log behind it was gone.
+  // Regression seeds. 1251: a snapshot arrived during a disk read of committed entries. 1344: the
+  // entries after a snapshot were compacted during its transfer.
   @ParameterizedTest
   @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
   void seedsThatOnceFailed(long seed) {
     PinnedSeeds.assertPasses(SWARM.seed(seed));
   }
 
-  /** A snapshot took the place of a damaged configuration, and the older members stayed. */
+  /**
+   * Regression: the old members stayed in effect after a snapshot replaced a corrupt configuration.
+   */
   @Test
   void aSnapshotThatReplacesADamagedConfigurationNamesTheMembers() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(80289));
   }
 
-  /** A leader that had read its log with a damaged configuration never fed a newcomer. */
+  /**
+   * Regression: a leader that started with a corrupt configuration never replicated to a new
+   * member.
+   */
   @Test
   void aDamagedConfigurationCountsOnceItIsPutBack() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(51742));
   }
 
-  // 610: signs of life were repeated until they filled the log faster than it was applied. What is
-  // wrong with that, LogClientTest shows in an instant.
+  // Regression: retried keep-alives filled the log faster than it was applied. LogClientTest has a
+  // fast test for the same bug.
   @Test
   @Tag("slow")
   void aLongWorldThatOnceFailed() {

@@ -12,7 +12,7 @@ import io.quorate.sim.trace.TraceLine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Faults that wait for something to happen, and faults of single messages. */
+/** Tests faults that are triggered by events, and faults that affect a single message. */
 class TriggeredFaultsTest {
   private static final String CALM = "seed 7\ntime 2s\nclients 1\n";
 

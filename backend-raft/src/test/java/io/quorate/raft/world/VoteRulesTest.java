@@ -14,7 +14,7 @@ import io.quorate.raft.message.RaftMessage.VoteReply;
 import io.quorate.raft.protocol.log.HardState;
 import org.junit.jupiter.api.Test;
 
-/** The rule itself: it is watched in all worlds, where a sound Raft never breaks it. */
+/** Tests the invariant checker directly, because correct Raft never triggers it in a simulation. */
 final class VoteRulesTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
@@ -22,13 +22,13 @@ final class VoteRulesTest {
 
   private final VoteRules rules = new VoteRules();
 
-  @Test // §5.2
+  @Test // Paper §5.2: at most one vote per term.
   void twoVotesInATermAreFound() {
     rules.onLeave(N1, N2, new VoteReply(4, true));
 
     assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessage("n1 in term 4, who voted for n2 before, votes again in the same term");
+        .hasMessage("n1 in term 4 voted twice; its first vote was for n2");
   }
 
   @Test // §5.2: a candidate votes for itself
@@ -37,19 +37,20 @@ final class VoteRulesTest {
 
     assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n1 in term 4, who voted for n1 before");
+        .hasMessageContaining("n1 in term 4 voted twice; its first vote was for n1");
   }
 
-  @Test // §5.2: whether a crash follows or not
+  @Test // §5.2: a vote that is not durable is a violation even if no crash follows.
   void aVoteThatACrashWouldTakeBackIsFound() {
     byte[] termOnly = new HardState(4, null).encode();
 
     assertThatThrownBy(() -> rules.onPromise(N1, N2, new VoteReply(4, true), termOnly))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n1 speaks in term 4, votes for n2, but would forget it");
+        .hasMessageContaining(
+            "n1 sent a message in term 4 with a vote for n2 before persisting it");
     assertThatThrownBy(() -> rules.onPromise(N1, N2, new AppendOk(5, 1, 1), termOnly))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n1 speaks in term 5, but would forget it");
+        .hasMessageContaining("n1 sent a message in term 5 before persisting it");
     assertThatCode(
             () -> {
               rules.onPromise(N1, N2, new VoteReply(4, true), new HardState(4, N2).encode());
@@ -59,7 +60,7 @@ final class VoteRulesTest {
         .doesNotThrowAnyException();
   }
 
-  @Test // a campaign that nobody joined ends with the memory of the candidate
+  @Test // A campaign that no voter joined ends when the candidate loses its disk.
   void whoHasLostItsMemoryMayVoteWhereItOnlyHadVotedForItself() {
     rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
     rules.onLeave(N1, N2, new VoteReply(3, true));

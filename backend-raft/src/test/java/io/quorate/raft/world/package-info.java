@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Groups of Raft replicas in random worlds. */
+/** Randomized simulation tests for Raft. */
 @NullMarked
 package io.quorate.raft.world;
 

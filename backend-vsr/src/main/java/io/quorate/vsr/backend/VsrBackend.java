@@ -53,13 +53,13 @@ public final class VsrBackend implements Backend {
     int needed = quorums(members).viewChange();
     if (needed > members - 1) {
       throw new CannotRecover(
-          "the recovery of a lost disk needs "
+          "recovering a lost disk requires "
               + needed
-              + " healthy other replicas, and a group of "
+              + " other healthy replicas, but a group of "
               + members
               + " has "
               + (members - 1)
-              + ": restore a copy of the data directories of all members");
+              + ". Restore the data directories of all members from a copy");
     }
     return Superblock.LOST.encode();
   }

@@ -63,7 +63,7 @@ final class Heads {
     }
     String wrong = LogShape.whatIsWrong(head.getBase(), head.getBaseView(), runs, head.getOp());
     if (wrong != null) {
-      throw new MalformedMessage("not the shape of a log: " + wrong);
+      throw new MalformedMessage("invalid log summary: " + wrong);
     }
     return new LogShape(
         head.getBase(),
@@ -87,7 +87,7 @@ final class Heads {
         throw new MalformedMessage(
             entry
                 + (before == null ? "" : " does not follow " + before + ", or")
-                + " is of a later view than "
+                + " is from a later view than "
                 + view);
       }
       entries.add(entry);
@@ -122,13 +122,13 @@ final class Heads {
     try {
       return NodeId.of(name);
     } catch (IllegalArgumentException e) {
-      throw new MalformedMessage("a member has no name", e);
+      throw new MalformedMessage("invalid node ID '" + name + "'", e);
     }
   }
 
   static long positive(long value, String what) throws MalformedMessage {
     if (value <= 0) {
-      throw new MalformedMessage("a number from 1 is expected for " + what + ": " + value);
+      throw new MalformedMessage("expected a positive " + what + ": " + value);
     }
     return value;
   }
@@ -149,7 +149,7 @@ final class Heads {
 
   static SnapshotRef snapshot(SnapshotHead head) throws MalformedMessage {
     if (head.getSha256().size() != SHA256_BYTES) {
-      throw new MalformedMessage("a snapshot without its checksum");
+      throw new MalformedMessage("the snapshot has no valid SHA-256 checksum");
     }
     return new SnapshotRef(
         head.getId(),

@@ -64,7 +64,7 @@ public final class VsrCodec implements MessageCodec {
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof VsrMessage vsr)) {
-      throw new IllegalArgumentException(message.name() + " is not a message of VSR");
+      throw new IllegalArgumentException(message.name() + " is not a VSR message");
     }
     VsrHead.Builder head =
         VsrHead.newBuilder().setConfiguration(VsrMessage.CONFIGURATION).setView(vsr.view());
@@ -193,7 +193,7 @@ public final class VsrCodec implements MessageCodec {
     try {
       return new Members(view, GroupView.decode(head.getGroup().toByteArray()));
     } catch (RuntimeException e) {
-      throw new MalformedMessage("the members cannot be read", e);
+      throw new MalformedMessage("cannot decode the group configuration", e);
     }
   }
 
@@ -203,18 +203,19 @@ public final class VsrCodec implements MessageCodec {
     try {
       head = VsrHead.parseFrom(wire.head());
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedMessage("the head is not a message of VSR", e);
+      throw new MalformedMessage("cannot parse the VSR message header", e);
     }
     if (head.getConfiguration() != VsrMessage.CONFIGURATION) {
       throw new MalformedMessage(
-          "of configuration epoch "
+          "unsupported configuration epoch "
               + Long.toUnsignedString(head.getConfiguration())
-              + ", which this release does not know");
+              + "; the sender may run a newer release");
     }
     long view = notNegative(head.getView(), "view");
     boolean carries = head.hasPrepare() || head.hasPrepares() || head.hasStateChunk();
     if (!carries && !wire.attachments().isEmpty()) {
-      throw new MalformedMessage("this kind of message has no attachments");
+      throw new MalformedMessage(
+          "unexpected attachments in a message of type " + head.getKindCase());
     }
     return switch (head.getKindCase()) {
       case START_VIEW_CHANGE -> vote(view, head.getStartViewChange());
@@ -253,7 +254,7 @@ public final class VsrCodec implements MessageCodec {
               head.getReadIndexReply().getRequestId(),
               notNegative(head.getReadIndexReply().getOp(), "op"));
       case KIND_NOT_SET ->
-          throw new MalformedMessage("the kind of message is unknown to this release");
+          throw new MalformedMessage("the message type is unknown to this release");
     };
   }
 
@@ -276,7 +277,8 @@ public final class VsrCodec implements MessageCodec {
 
   private static StartViewChange vote(long view, StartViewChangeHead head) throws MalformedMessage {
     if (head.getProposed() <= view) {
-      throw new MalformedMessage("view " + head.getProposed() + " is proposed in view " + view);
+      throw new MalformedMessage(
+          "proposed view " + head.getProposed() + " must be greater than current view " + view);
     }
     return new StartViewChange(view, head.getProposed(), head.getYields());
   }
@@ -288,15 +290,15 @@ public final class VsrCodec implements MessageCodec {
     long bodies = notNegative(head.getBodies(), "op");
     if (lastNormalView > view || commit > bodies || bodies < log.base() || bodies > log.op()) {
       throw new MalformedMessage(
-          "log of view "
+          "inconsistent DoViewChange: last normal view "
               + lastNormalView
-              + " in view "
+              + ", view "
               + view
               + ", commit "
               + commit
-              + ", bodies up to "
+              + ", last stored op "
               + bodies
-              + " of ops "
+              + ", ops "
               + (log.base() + 1)
               + ".."
               + log.op());
@@ -306,7 +308,7 @@ public final class VsrCodec implements MessageCodec {
     for (long op : head.getFaultyList()) {
       if (op <= before || op > bodies) {
         throw new MalformedMessage(
-            "op " + op + " cannot be faulty among " + (log.base() + 1) + ".." + bodies);
+            "faulty op " + op + " is out of order or outside " + (log.base() + 1) + ".." + bodies);
       }
       faulty.add(op);
       before = op;
@@ -326,13 +328,13 @@ public final class VsrCodec implements MessageCodec {
     long commit = notNegative(head.getCommit(), "op");
     if (commit < log.base() || commit > log.op() || log.lastView() > view) {
       throw new MalformedMessage(
-          "commit "
+          "inconsistent StartView: commit "
               + commit
-              + " of ops "
+              + ", ops "
               + (log.base() + 1)
               + ".."
               + log.op()
-              + " in view "
+              + ", view "
               + view);
     }
     return new StartView(view, commit, log, head.getNonce());
@@ -342,7 +344,7 @@ public final class VsrCodec implements MessageCodec {
       throws MalformedMessage {
     List<Entry> entries = Heads.entries(view, attachments);
     if (entries.size() != 1) {
-      throw new MalformedMessage("a Prepare of " + entries.size() + " ops");
+      throw new MalformedMessage("Prepare must have exactly one op, but has " + entries.size());
     }
     return new Prepare(view, notNegative(head.getCommit(), "op"), entries.get(0));
   }
@@ -352,7 +354,7 @@ public final class VsrCodec implements MessageCodec {
     long op = notNegative(head.getOp(), "op");
     long commit = notNegative(head.getCommit(), "op");
     if (commit > op) {
-      throw new MalformedMessage("commit " + commit + " beyond op " + op);
+      throw new MalformedMessage("commit-number " + commit + " exceeds op-number " + op);
     }
     return new Commit(
         view,
@@ -381,12 +383,13 @@ public final class VsrCodec implements MessageCodec {
   private static StateChunk chunk(long view, StateChunkHead head, List<byte[]> attachments)
       throws MalformedMessage {
     if (attachments.size() != 1) {
-      throw new MalformedMessage("a part of a snapshot has one attachment");
+      throw new MalformedMessage("a snapshot chunk must have exactly one attachment");
     }
     long offset = notNegative(head.getOffset(), "offset");
     long sizeBytes = notNegative(head.getSnapshot().getSizeBytes(), "size");
     if (offset > sizeBytes - attachments.get(0).length) {
-      throw new MalformedMessage("a part at " + offset + " reaches beyond the snapshot");
+      throw new MalformedMessage(
+          "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
     return new StateChunk(view, Heads.snapshot(head.getSnapshot()), offset, attachments.get(0));
   }

@@ -30,7 +30,7 @@ public record LogShape(
   /** Validates that the arguments describe a possible log. */
   public LogShape {
     String wrong = whatIsWrong(base, baseView, runs, op);
-    Check.that(wrong == null, "not the shape of a log: %s in %s", "" + wrong, "" + runs);
+    Check.that(wrong == null, "invalid log summary: %s in %s", "" + wrong, "" + runs);
   }
 
   /** Returns why the arguments do not form a valid shape, or null if they do. */
@@ -144,14 +144,16 @@ public record LogShape(
     long at = entry.slot();
     Check.that(
         viewAt(at) == entry.epoch(),
-        "op %s was prepared in view %s, the log of the view has another one",
+        "op %s from view %s does not match the current view's log",
         at,
         entry.epoch());
     if (at < op) {
       return from(at);
     }
     Check.that(
-        hash == null || hash.equals(entry.hash()), "op %s ends another log than the view's", at);
+        hash == null || hash.equals(entry.hash()),
+        "the hash of last op %s does not match the current view's log",
+        at);
     return null;
   }
 }

@@ -93,7 +93,7 @@ final class Following {
   void onMessage(NodeId from, OfPrimary message, long applied, Now now, Effects out) {
     Check.that(
         from.equals(group.primaryOf(log.view())),
-        "%s speaks as the primary of another's view: %s",
+        "%s is not the primary of this view but sent %s",
         from,
         message.name());
     long pauseNanos = message instanceof Commit commit ? commit.pauseNanos() : 0;
@@ -120,7 +120,7 @@ final class Following {
   private boolean knowsLog(NodeId from, OfPrimary message, Effects out) {
     boolean knows = log.lastNormalView() == log.view() && (!log.muted() || recovery.follows());
     if (!knows) {
-      out.trace(new Trace.Ignored(from, message.name(), "the log of the view is not known yet"));
+      out.trace(new Trace.Ignored(from, message.name(), "the view's log is not installed yet"));
     }
     return knows;
   }
@@ -153,7 +153,7 @@ final class Following {
     if (log.muted()) {
       recovery.aimFor(op);
     } else {
-      viewChange.follow(primary, "has the log of view " + log.view(), now, out);
+      viewChange.follow(primary, "installed the log of view " + log.view(), now, out);
     }
     backup.acknowledge(primary);
   }
@@ -162,7 +162,7 @@ final class Following {
   void completeRecovery(Now now, Effects out) {
     NodeId primary = state.primary();
     if (primary != null && recovery.completes(out)) {
-      viewChange.follow(primary, "has the primary's log again", now, out);
+      viewChange.follow(primary, "recovery completed", now, out);
       backup.acknowledge(primary);
     }
   }
@@ -179,7 +179,7 @@ final class Following {
       backup.onPrepares(from, prepares, now, out);
       completeRecovery(now, out);
     } else if (!mended) {
-      out.trace(new Trace.Ignored(from, prepares.name(), "nothing was asked of it"));
+      out.trace(new Trace.Ignored(from, prepares.name(), "no matching request"));
     }
   }
 
@@ -205,10 +205,10 @@ final class Following {
     LogShape known = awaited == null && follows ? log.shape() : awaited;
     if (primary == null || known == null || !intake.isNeeded(complete, known, applied)) {
       // Do not record it as our checkpoint, or the log could be compacted past the applied op.
-      out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is not needed now"));
+      out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is no longer needed"));
       return;
     }
-    out.trace(new Trace.Noted("vsr §5.2 state transfer", "the log now begins behind " + complete));
+    out.trace(new Trace.Noted("vsr §5.2 state transfer", "the log now starts after " + complete));
     if (log.has(complete.slot())
         && complete.slot() <= log.everCommitted()
         && !log.continues(complete)) {

@@ -139,7 +139,10 @@ final class Primary implements LeaderProtocol {
   }
 
   private void prepare(Entry entry, Effects out) {
-    Check.that(log.nextVoters() == null, "op %s follows other voters", entry.slot());
+    Check.that(
+        log.nextVoters() == null,
+        "cannot prepare op %s while a change of voters is pending",
+        entry.slot());
     log.append(entry);
     duties.onAppended(entry);
     Prepare message = new Prepare(log.view(), log.commit(), entry);
@@ -202,11 +205,11 @@ final class Primary implements LeaderProtocol {
   private void acknowledge(
       Peer peer, long op, @Nullable ChainHash hash, long checkpoint, Now now, Effects out) {
     // In this view, a backup can hold only ops that are in the primary's log.
-    Check.that(op <= log.last(), "op %s acknowledged beyond the last, %s", op, log.last());
+    Check.that(op <= log.last(), "acknowledged op %s exceeds last op %s", op, log.last());
     ChainHash own = hash == null || op < log.base().slot() ? null : log.hashAt(op);
     Check.that(
         own == null || own.equals(hash),
-        "%s acknowledges another log than the view's, up to op %s",
+        "%s acknowledged op %s with a hash that differs from the primary's",
         peer.node(),
         op);
     peer.acknowledge(op, checkpoint);
@@ -274,7 +277,7 @@ final class Primary implements LeaderProtocol {
       Configuration settled = ChangeRules.settled(step);
       next = settled.from(Group.firstViewOf(settled, group.self(), log.view()));
     }
-    out.trace(new Trace.Noted("vsr §7 members", "to be: " + next));
+    out.trace(new Trace.Noted("vsr §7 members", "proposed configuration: " + next));
     prepareControl(EntryKind.CONFIGURATION, next.encode(), now, out);
   }
 
@@ -321,7 +324,7 @@ final class Primary implements LeaderProtocol {
       peer.forgetAcknowledged();
       peers.reportDisk(from, false, now);
       out.trace(
-          new Trace.Noted("vsr repair", from + " may have lost the end of its log, is told ours"));
+          new Trace.Noted("vsr repair", from + " may have lost its log tail; sending StartView"));
     }
     startView(from, nonce, out);
   }
@@ -396,9 +399,9 @@ final class Primary implements LeaderProtocol {
     duties.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
     openIfReady(now, out);
     if (diskStalled && !peers.all().isEmpty()) {
-      duties.resign("its disk does not answer");
+      duties.resign("the disk is stalled");
     } else if (heartbeats.hasLostQuorum(now)) {
-      duties.resign("heard no quorum for the view-change timeout");
+      duties.resign("no quorum responded within the view-change timeout");
     }
     if (!duties.isHeartbeatDue(now)) {
       return;
@@ -427,7 +430,7 @@ final class Primary implements LeaderProtocol {
   private Peer peer(NodeId node) {
     Peer peer = peers.find(node);
     if (peer == null) {
-      throw new IllegalStateException(node + " is not another member");
+      throw new IllegalStateException(node + " is not a known peer");
     }
     return peer;
   }

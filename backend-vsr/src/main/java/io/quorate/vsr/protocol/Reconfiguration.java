@@ -35,7 +35,7 @@ record Reconfiguration(VsrLog log, Group group) {
     group.become(latest.configuration());
     concerned.addAll(group.others());
     out.members(group.configuration());
-    out.trace(new Trace.Noted("vsr §7 members", "from now on: " + group.configuration()));
+    out.trace(new Trace.Noted("vsr §7 members", "new configuration: " + group.configuration()));
     long first = latest.configuration().firstEpoch();
     if (first != before.firstEpoch()) {
       concerned.forEach(node -> log.send(new Outgoing(node, new Members(log.view(), latest)), out));

@@ -33,13 +33,13 @@ record StateTransfer(VsrLog log, Supplier supplier, int chunkBytes) {
     SnapshotRef snapshot = log.snapshot();
     Check.that(
         snapshot != null && snapshot.slot() >= log.base().slot(),
-        "the log begins after %s and no snapshot covers that",
+        "the log is compacted up to slot %s, but no snapshot covers that slot",
         log.base().slot());
     if (snapshot != null) {
       out.trace(
           new Trace.Noted(
               "vsr §5.2 state transfer",
-              peer.node() + " needs op " + fromOp + ", is sent " + snapshot));
+              peer.node() + " needs op " + fromOp + "; sending " + snapshot));
       peer.startSnapshot(snapshot, chunkBytes, now, out);
       peer.lacks(fromOp);
     }

@@ -181,7 +181,7 @@ public final class VsrReplica implements ReplicaCore {
       case Event.SnapshotReceived received ->
           following.onSnapshotReceived(received, applied, now, out);
       case Event.ObjectDone done ->
-          throw new InvariantViolation("VSR asked nothing of an object store: " + done);
+          throw new InvariantViolation("unexpected object store response in VSR: " + done);
       case Event.Room room -> {
         state.diskFull(!room.enough());
         checkpoints.diskFull(!room.enough());
@@ -194,10 +194,11 @@ public final class VsrReplica implements ReplicaCore {
     log.evict();
     Check.that(
         (primary != null) == (state.status() == Status.PRIMARY),
-        "status %s and primary %s do not fit",
+        "status %s is inconsistent with the primary state (%s)",
         state.status(),
         primary == null ? "none" : "some");
-    Check.that(applied <= log.commit(), "applied %s beyond commit %s", applied, log.commit());
+    Check.that(
+        applied <= log.commit(), "applied slot %s exceeds commit slot %s", applied, log.commit());
   }
 
   /** Runs after every input: applies pending role changes and requests missing or damaged ops. */
@@ -209,7 +210,7 @@ public final class VsrReplica implements ReplicaCore {
       String why =
           !log.faulty().isEmpty()
                   && repair.stuck(Math.min(applied, leading.duties().followers().commonSlot(now)))
-              ? "an op of its log is damaged, and others have only snapshots of it"
+              ? "an op is corrupt locally and the peers have compacted it"
               : leading.duties().resignation();
       if (why != null) {
         out.trace(new Trace.Noted("vsr §4.1 resigns", why));
@@ -243,11 +244,11 @@ public final class VsrReplica implements ReplicaCore {
   private void noticeMembers(Now now, Effects out) {
     long first = reconfiguration.takeUp(primary, now, out);
     if (first > log.view() && group.has(self)) {
-      enterView(first, "other voters begin with view " + first, now, out);
+      enterView(first, "the new configuration starts in view " + first, now, out);
     } else if (primary != null && !group.has(self)) {
       // The new voters do not wait for its lease. Rule: Step down when removed.
       stepDown(out);
-      viewChange.abdicate("it was removed from the group", now, out);
+      viewChange.abdicate("removed from the group", now, out);
     }
   }
 
@@ -288,11 +289,11 @@ public final class VsrReplica implements ReplicaCore {
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
     if (!(received.message() instanceof VsrMessage message)) {
-      out.trace(new Trace.Ignored(from, received.message().name(), "not a message of VSR"));
+      out.trace(new Trace.Ignored(from, received.message().name(), "not a VSR message"));
       return;
     }
     if (from.equals(self) || reconfiguration.differ(from, message, primary, out)) {
-      out.trace(new Trace.Ignored(from, message.name(), "the sender is not another member"));
+      out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
     if (message.view() < log.view()) {
@@ -313,7 +314,7 @@ public final class VsrReplica implements ReplicaCore {
     if (viewChange.isLeaving()
         && from.equals(state.primary())
         && !(message instanceof StartViewChange)) {
-      out.trace(new Trace.Ignored(from, message.name(), "a later view is entered soon"));
+      out.trace(new Trace.Ignored(from, message.name(), "about to enter a later view"));
       return;
     }
     dispatch(from, message, now, out);
@@ -346,7 +347,9 @@ public final class VsrReplica implements ReplicaCore {
     }
     out.trace(
         new Trace.Ignored(
-            from, message.name(), "of view " + message.view() + ", it is " + log.view()));
+            from,
+            message.name(),
+            "stale view " + message.view() + "; the current view is " + log.view()));
   }
 
   private void dispatch(NodeId from, VsrMessage message, Now now, Effects out) {
@@ -368,8 +371,8 @@ public final class VsrReplica implements ReplicaCore {
       case Recovery question -> onRecovery(from, question, now, out);
       case RecoveryResponse answer -> onRecoveryResponse(from, answer, now, out);
       case ToPrimary told -> toPrimary(from, told, now, out);
-      case Members told -> throw new AssertionError("taken before views are compared");
-      case GetMembers question -> throw new AssertionError("answered before views are compared");
+      case Members told -> throw new AssertionError("must be handled before the view check");
+      case GetMembers question -> throw new AssertionError("must be handled before the view check");
     }
   }
 
@@ -383,7 +386,7 @@ public final class VsrReplica implements ReplicaCore {
 
   private void onRecoveryResponse(NodeId from, RecoveryResponse answer, Now now, Effects out) {
     if (amnesia.onResponse(from, answer, out)) {
-      viewChange.explain("its disk was lost; it takes over the log of its primary", out);
+      viewChange.explain("the disk was lost; fetching the primary's log", out);
       recovery.onPrimary(group.primaryOf(log.view()), now, out);
     } else {
       explainLoss(out);
@@ -417,7 +420,8 @@ public final class VsrReplica implements ReplicaCore {
     } else if (log.muted() && group.leads(log.view())) {
       // Backups do not verify ops from their primary, and these may be ops that it had truncated.
       // Rule: Trust no description of a log that lost its tail.
-      out.trace(new Trace.Ignored(from, question.name(), "its log may not be that of the view"));
+      out.trace(
+          new Trace.Ignored(from, question.name(), "the local log may differ from the view's log"));
     } else {
       supplier.give(from, question.fromOp(), question.throughOp(), out);
     }
@@ -440,12 +444,12 @@ public final class VsrReplica implements ReplicaCore {
             || viewChange.onLoaded(loaded.loadId(), loaded.entries(), now, out)
             || supplier.onLoaded(loaded.loadId(), loaded.entries(), out);
     if (!awaitedHere) {
-      out.trace(new Trace.Noted("vsr load", "nobody needs load " + loaded.loadId() + " any more"));
+      out.trace(new Trace.Noted("vsr load", "ignoring obsolete log read " + loaded.loadId()));
     }
   }
 
   private void onApplied(long slot) {
-    Check.that(slot >= applied, "applied goes back from %s to %s", applied, slot);
+    Check.that(slot >= applied, "applied slot decreased from %s to %s", applied, slot);
     applied = slot;
   }
 

@@ -27,7 +27,7 @@ public final class CheckpointRules implements ProtocolInvariant {
       long slot = saved.snapshot().slot();
       Check.that(
           asked.contains(slot),
-          "%s has a checkpoint at op %s, where the log asks for none",
+          "%s took a snapshot at op %s, which has no checkpoint command",
           node,
           slot);
     }

@@ -59,7 +59,7 @@ public final class ViewRules implements ProtocolInvariant {
             prepared.putIfAbsent(new Place(entry.epoch(), entry.slot()), entry.hash());
         Check.that(
             before == null || before.equals(entry.hash()),
-            "%s was prepared before with another content: %s",
+            "%s was already prepared with a different hash: %s",
             entry,
             "" + before);
       }
@@ -72,7 +72,11 @@ public final class ViewRules implements ProtocolInvariant {
       case CommitOk ok -> promise(from, to, ok.view());
       case DoViewChange change -> offer(from, to, change);
       case StartViewChange vote ->
-          Check.that(vote.proposed() > vote.view(), "%s votes for %s", from, vote);
+          Check.that(
+              vote.proposed() > vote.view(),
+              "%s voted for a view that is not later than its own: %s",
+              from,
+              vote);
       default -> {}
     }
   }
@@ -106,18 +110,18 @@ public final class ViewRules implements ProtocolInvariant {
         + state.view()
         + ", log of view "
         + state.lastNormalView()
-        + (state.muted() ? ", memory incomplete" : "");
+        + (state.muted() ? ", recovering" : "");
   }
 
   private static void remembers(NodeId node, Superblock durable, long view, long normalView) {
     if (durable.view() < view || durable.lastNormalView() < normalView) {
       throw new InvariantViolation(
           node
-              + " speaks in view "
+              + " sent a message in view "
               + view
-              + " of the log of view "
+              + " with last normal view "
               + normalView
-              + ", but would forget it: it remembers "
+              + " before persisting it; the durable state is "
               + durable);
     }
   }
@@ -138,7 +142,7 @@ public final class ViewRules implements ProtocolInvariant {
   /** Checks that the view-number never decreases on a link. */
   private void speak(NodeId from, NodeId to, long view) {
     long latest = views.getOrDefault(new Way(from, to), 0L);
-    Check.that(latest <= view, "%s speaks in view " + view + " after %s", from, latest);
+    Check.that(latest <= view, "%s went back to view " + view + " from view %s", from, latest);
     views.put(new Way(from, to), view);
   }
 
@@ -148,7 +152,7 @@ public final class ViewRules implements ProtocolInvariant {
     Long normal = normalViews.computeIfAbsent(from, node -> new TreeSet<>()).lower(change.view());
     Check.that(
         normal == null || change.lastNormalView() >= normal,
-        "%s offers the log of view " + change.lastNormalView() + ", it had that of %s",
+        "%s reported last normal view " + change.lastNormalView() + " after operating in view %s",
         from,
         "" + normal);
   }
@@ -158,7 +162,7 @@ public final class ViewRules implements ProtocolInvariant {
     LogShape before = logs.put(start.view(), start.log());
     if (before != null) {
       @Nullable String wrong = conflict(before, start.log());
-      Check.that(wrong == null, "two logs of view %s: %s", start.view(), "" + wrong);
+      Check.that(wrong == null, "conflicting logs in view %s: %s", start.view(), "" + wrong);
     }
   }
 

@@ -37,7 +37,7 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages as bytes: there and back, and as earlier releases wrote them. */
+/** Tests message round trips and compatibility with the encoding of earlier releases. */
 final class VsrCodecTest implements CodecContract<VsrMessage> {
   private final VsrCodec codec = new VsrCodec();
 
@@ -99,7 +99,7 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     };
   }
 
-  /** A damaged entry, a hole, and an entry of a later view than the sender's are refused. */
+  /** Decoding rejects a corrupt entry, a gap, and an entry from a later view than the sender's. */
   @Test
   void entriesAreChecked() {
     byte[] damaged = entries().get(1).frame().clone();
@@ -111,7 +111,7 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     assertRefused(new Prepares(2, entries()), "");
   }
 
-  /** Attachments where none belong, and chunks beyond the end, are refused. */
+  /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */
   @Test
   void attachmentsAreChecked() {
     WireMessage ok = codec.encode(new PrepareOk(1, 1, null, 1));
@@ -121,11 +121,11 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     assertRefused(chunk.head(), List.of(), "");
   }
 
-  /** Logs that are none, and a configuration that this release does not know, are refused. */
+  /** Decoding rejects inconsistent logs and unknown configuration epochs. */
   @Test
   void contentsAreChecked() {
     assertRefused(new DoViewChange(4, 5, 5, shape(), 7, List.of()), "");
-    assertRefused(new DoViewChange(4, 3, 5, shape(), 7, List.of(8L)), "cannot be faulty");
+    assertRefused(new DoViewChange(4, 3, 5, shape(), 7, List.of(8L)), "faulty op 8");
     assertRefused(new StartView(4, 9, shape(), 0), "");
     assertRefused(new StartViewChange(4, 4, false), "");
     byte[] reconfigured = {0x08, 0x01, 0x10, 0x04, 0x3a, 0x00}; // configuration 1

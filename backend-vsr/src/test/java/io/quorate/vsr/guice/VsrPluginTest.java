@@ -73,7 +73,7 @@ class VsrPluginTest {
     assertThat(agreement("lease-reads = true, clock-drift-max-permille = 20")).isNotEqualTo(leases);
   }
 
-  @Test // two replicas that count differently could decide differently
+  @Test // Replicas with different quorum sizes could commit conflicting ops.
   void quorumsMustAgree() {
     assertThat(agreement("replication-quorum = 2")).isNotEqualTo(agreement(""));
     assertThat(agreement("view-change-quorum = 4")).isNotEqualTo(agreement(""));

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Logs, told by their views of origin. */
+/** Tests the run-length summary of a log. */
 final class LogShapeTest {
 
-  /** A log behind {@code base} whose ops have these views of origin. */
+  /** Returns a log that starts after {@code base}, with ops prepared in the given views. */
   static LogShape log(long base, long baseView, long... views) {
     List<Run> runs = new ArrayList<>();
     for (int i = 0; i < views.length; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever simulated replicas do is a step that the specification of VSR allows. */
+/** Checks that the VSR specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
   private static final String CHOICE = "io.quorate.vsr.protocol.viewchange.LogChoice";
 
@@ -85,7 +85,7 @@ final class RefinementTest extends RefinementSuite {
                     "long reached = log.durable();"),
             "to AdvanceCommit"),
         arguments(
-            SourceMutant.named("go on as primary after a restart")
+            SourceMutant.named("resume as primary after a restart")
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.ViewChange",
                     "abdicate(\"restarted as the primary of view \" + log.view(), now, out);",
@@ -95,6 +95,6 @@ final class RefinementTest extends RefinementSuite {
                     "io.quorate.vsr.protocol.viewchange.LogGathering",
                     "private boolean chosen;",
                     "boolean chosen;"),
-            "to OnPrepare")); // in view 0, of which the model knows no primary
+            "to OnPrepare")); // the model has no primary in view 0
   }
 }

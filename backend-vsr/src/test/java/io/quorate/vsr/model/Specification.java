@@ -15,19 +15,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code docs/protocol/models/Vsr.tla}: its variables, and its actions as methods. An action that
- * is not allowed is thrown as a violation.
+ * A Java version of {@code docs/protocol/models/Vsr.tla}, with one method per action. An action
+ * throws {@link InvariantViolation} if its precondition does not hold.
  */
 final class Specification {
 
-  /** One replica. */
+  /** The state of one replica. */
   static final class Replica {
     long view;
     long lastNormal;
     boolean leads;
     boolean completes;
 
-    /** The log of the last normal view; the beginning of it is here. */
+    /** The log of the last normal view. The replica may store only a prefix of it. */
     Chain log;
 
     Chain here;
@@ -65,7 +65,7 @@ final class Specification {
     return replicas.computeIfAbsent(node, name -> new Replica(empty));
   }
 
-  /** The log of a view, once its primary has told it; null before. */
+  /** Returns the log of a view, or null if its primary has not started the view. */
   @Nullable Chain ledger(long view) {
     return ledger.get(view);
   }
@@ -89,7 +89,7 @@ final class Specification {
     self.acked.clear();
   }
 
-  /** What a DoViewChange says when it leaves. */
+  /** Checks that an outgoing DoViewChange describes the sender's durable log. */
   void offer(NodeId node, DoViewChange offer, Chain onDisk) {
     Replica self = replica(node);
     boolean asItIs =
@@ -98,10 +98,10 @@ final class Specification {
             && offer.log().op() == self.log.slot()
             && offer.log().lastView() == self.log.epoch()
             && onDisk.equals(self.here);
-    allow(asItIs, node, "offer " + offer, "it has the " + self.here + " of the " + self.log);
+    allow(asItIs, node, "send " + offer, "it stores the " + self.here + " of the " + self.log);
   }
 
-  /** A DoViewChange arrives: the primary of the view counts it from now on. */
+  /** Records a DoViewChange that the new primary has received. */
   void hearOffer(NodeId node, NodeId from, DoViewChange offer) {
     if (offer.view() == replica(node).view) {
       replica(node).offers.put(from, offer);
@@ -115,18 +115,26 @@ final class Specification {
    */
   void choose(NodeId node, Chain chosen, DoViewChange own) {
     Replica self = replica(node);
-    allow(self.lastNormal < self.view, node, "Choose", "it has the log of view " + self.view);
+    allow(
+        self.lastNormal < self.view,
+        node,
+        "Choose",
+        "already installed the log of view " + self.view);
     self.offers.put(node, own);
     Collection<DoViewChange> given = self.offers.values();
-    allow(given.size() >= quorum, node, "Choose", "only " + self.offers.keySet() + " have offered");
+    allow(
+        given.size() >= quorum,
+        node,
+        "Choose",
+        "only " + self.offers.keySet() + " sent DoViewChange");
     DoViewChange best = Collections.max(given, BY_VIEW_THEN_LENGTH);
-    // No disk is damaged here, so whoever does not hold an op denies it.
+    // These runs have no disk corruption, so a replica that lacks an op nacks it.
     long end = best.log().op();
     while (end > best.log().base() && !isHeld(end, best.log().viewAt(end), given)) {
       end--;
     }
     boolean same = chosen.slot() == end && chosen.epoch() == best.log().viewAt(end);
-    allow(same, node, "Choose", chosen + ", offered were " + given);
+    allow(same, node, "Choose", chosen + ", but the reported logs are " + given);
     install(self, chosen);
     self.completes = true;
   }
@@ -141,7 +149,7 @@ final class Specification {
     self.here = self.here.common(log);
   }
 
-  /** An op of the chosen log, from anybody who has it. */
+  /** Appends ops of the selected log, fetched from any replica. */
   void fetch(NodeId node, Chain longer) {
     Replica self = replica(node);
     allow(self.completes && longer.begins(self.log), node, "Fetch", longer);
@@ -150,9 +158,13 @@ final class Specification {
 
   void lead(NodeId node) {
     Replica self = replica(node);
-    allow(self.completes, node, "Lead", "it has chosen no log for view " + self.view);
+    allow(self.completes, node, "Lead", "no log is selected for view " + self.view);
     allow(self.durable.equals(self.log), node, "Lead", "its disk lacks ops of the " + self.log);
-    allow(primaries.putIfAbsent(self.view, node) == null, node, "Lead", "a view that was led");
+    allow(
+        primaries.putIfAbsent(self.view, node) == null,
+        node,
+        "Lead",
+        "the view already has a primary");
     self.completes = false;
     self.leads = true;
     ledger.put(self.view, self.log);
@@ -163,12 +175,18 @@ final class Specification {
     replica(node).leads = false;
   }
 
-  /** A backup takes the log of the view by name, or a part of it that it was told early. */
+  /**
+   * Installs the view's log, or an earlier prefix of it, on a backup that may still lack its ops.
+   */
   void onStartView(NodeId node, Chain named) {
     Replica self = replica(node);
     Chain known = ledger.get(self.view);
     allow(known != null && named.begins(known), node, "OnStartView", named);
-    allow(!node.equals(primaries.get(self.view)), node, "OnStartView", "of its own view");
+    allow(
+        !node.equals(primaries.get(self.view)),
+        node,
+        "OnStartView",
+        "it is the primary of this view");
     install(self, named);
   }
 
@@ -196,7 +214,7 @@ final class Specification {
     replica(node).durable = log;
   }
 
-  /** What a PrepareOk or CommitOk says when it leaves. */
+  /** Checks that an outgoing PrepareOk or CommitOk covers only durable ops of the view's log. */
   void acknowledge(NodeId node, long op, Chain onDisk) {
     Replica self = replica(node);
     Chain known = ledger.get(self.view);
@@ -205,17 +223,20 @@ final class Specification {
             && known != null
             && op <= onDisk.slot()
             && onDisk.upTo(op).begins(known);
-    allow(agrees, node, "acknowledge op " + op, "its disk has the " + onDisk);
+    allow(agrees, node, "acknowledge op " + op, "only this is durable: " + onDisk);
   }
 
-  /** A PrepareOk or CommitOk arrives: the primary counts it from now on. */
+  /** Records a PrepareOk or CommitOk that the primary has received. */
   void hearMatch(NodeId node, NodeId from, long view, long op) {
     if (view == replica(node).view) {
       replica(node).acked.merge(from, op, Math::max);
     }
   }
 
-  /** Ops of earlier views count like those of this one; so does what the offers knew. */
+  /**
+   * Commits an op of any view that a quorum has acknowledged or a DoViewChange reported as
+   * committed.
+   */
   void advanceCommit(NodeId node, long op) {
     Replica self = replica(node);
     long holders = self.acked.values().stream().filter(match -> match >= op).count();
@@ -226,12 +247,12 @@ final class Specification {
     told.put(self.view, op);
     if (op > decided.slot()) {
       Chain reached = self.here.upTo(op);
-      allow(decided.begins(reached), node, "AdvanceCommit", "something else was decided");
+      allow(decided.begins(reached), node, "AdvanceCommit", "conflicts with the committed log");
       decided = reached;
     }
   }
 
-  /** What was told in an earlier view holds in this one, whose log has all of it. */
+  /** Advances a backup's commit-number. Commits announced in earlier views remain valid. */
   void onCommit(NodeId node, long op) {
     Replica self = replica(node);
     Chain known = ledger.get(self.view);
@@ -240,22 +261,26 @@ final class Specification {
             && self.lastNormal == self.view
             && op <= self.here.slot()
             && told.headMap(self.view, true).values().stream().anyMatch(commit -> commit >= op);
-    allow(proven, node, "OnCommit", "op " + op + " in view " + self.view + ", told was " + told);
+    allow(
+        proven,
+        node,
+        "OnCommit",
+        "op " + op + " in view " + self.view + ", announced commits " + told);
     self.commit = op;
   }
 
   // ---- snapshots and restarts
 
-  /** A snapshot is a part of the committed log. */
+  /** Installs a snapshot, which must cover a prefix of the committed log. */
   void beginBehind(NodeId node, Chain snapshot) {
     Replica self = replica(node);
-    allow(snapshot.begins(decided), node, "begin behind a snapshot", snapshot + " is not decided");
+    allow(snapshot.begins(decided), node, "install a snapshot", snapshot + " is not decided");
     self.here = snapshot.begins(self.here) ? self.here : snapshot;
     self.log = self.here.begins(self.log) ? self.log : self.here;
     self.commit = Math.max(self.commit, snapshot.slot());
   }
 
-  /** What was durable is what is left; whoever was primary is no longer. */
+  /** Resets a replica to its durable state. A primary loses its role. */
   void restart(NodeId node, long view, long lastNormal, Chain named, Chain durable) {
     Replica self = replica(node);
     enterAgain(self, view);

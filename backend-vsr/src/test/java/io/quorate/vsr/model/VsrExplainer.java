@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Explains each step of each replica of one group by actions of the specification. */
+/** Maps each step of a simulated replica to actions of the specification. */
 final class VsrExplainer extends LogExplainer<Specification> {
 
   VsrExplainer() {
@@ -44,7 +44,7 @@ final class VsrExplainer extends LogExplainer<Specification> {
     }
   }
 
-  /** The log that a replica knows by name, if it goes on behind what is here. */
+  /** Returns the target log if it extends past the stored log, otherwise the stored log. */
   private Chain named(@Nullable LogShape target, Chain here) {
     return target == null || target.op() <= here.slot()
         ? here
@@ -61,7 +61,7 @@ final class VsrExplainer extends LogExplainer<Specification> {
     for (DurableWrite write : seen.writes()) {
       changeView(node, write);
     }
-    // Of the log as it was when the view was entered, whatever the step has made of it since.
+    // A DoViewChange describes the log on entering the view, before this step's other changes.
     seen.sent().forEach(each -> offer(node, each.message(), disk(node).durable()));
     seen.released().forEach(each -> offer(node, each.message(), replica.here));
     if (event instanceof Event.Received received) {
@@ -74,7 +74,7 @@ final class VsrExplainer extends LogExplainer<Specification> {
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
-      specification.advanceCommit(node, seen.committed()); // what it prepares may rest on that
+      specification.advanceCommit(node, seen.committed()); // new ops may depend on this commit
     }
     seen.writes().forEach(write -> write(node, write));
     if (seen.committed() > replica.commit) {
@@ -104,7 +104,7 @@ final class VsrExplainer extends LogExplainer<Specification> {
     }
   }
 
-  /** The log of the view becomes that of the replica, in the write that says so. */
+  /** Installs the view's log in the model if this write advances the last normal view. */
   private void install(NodeId node, DurableWrite write) {
     Replica replica = specification.replica(node);
     byte[] bytes = write.hardState();
@@ -121,7 +121,7 @@ final class VsrExplainer extends LogExplainer<Specification> {
     }
   }
 
-  /** What the replica would offer to another primary. */
+  /** Returns the DoViewChange that the replica would send to another primary. */
   private static DoViewChange offer(Replica replica) {
     Chain log = replica.log;
     List<LogShape.Run> runs = new ArrayList<>();

@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Holds the replicas of a simulated group against the specification of VSR: whatever they do must
- * be a step that {@code docs/protocol/models/Vsr.tla} allows.
+ * Refinement tests: {@code docs/protocol/models/Vsr.tla} must allow every step of a simulated
+ * replica.
  *
- * <p>{@link io.quorate.vsr.model.Specification} has the variables and actions of that page; {@link
- * io.quorate.vsr.model.VsrExplainer} finds the actions that explain what a replica did.
+ * <p>{@link io.quorate.vsr.model.Specification} implements the model's variables and actions, and
+ * {@link io.quorate.vsr.model.VsrExplainer} maps replica steps to those actions.
  *
  * <p>Starting point: {@link io.quorate.vsr.model.RefinementTest}.
  */

@@ -15,7 +15,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Random histories of disasters find each mistake in a recovery. */
+/** Checks that random disaster scenarios detect each injected recovery bug. */
 @Tag("full")
 final class DisasterMutantsTest implements MutantSuite {
 
@@ -31,7 +31,7 @@ final class DisasterMutantsTest implements MutantSuite {
     List<MutantCase> all = new ArrayList<>(DisasterMutants.foundBy(Histories.class));
     all.add(
         new MutantCase(
-            SourceMutant.named("keep the founders of a restored group in the first term")
+            SourceMutant.named("keep a restored group in the first configuration term")
                 .replace(Group.class, "if (view < VIEWS ||", "if (true ||"),
             new MutantCase.Worlds(Histories.class, 1, 10),
             "timed out after"));

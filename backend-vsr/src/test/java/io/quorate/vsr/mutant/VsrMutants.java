@@ -7,9 +7,8 @@ import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 
 /**
- * Rules without which VSR, or what the runtime adds to it, is wrong; each is broken by itself.
- * Where a check of the shipped code would notice, it is taken out as well: the simulator must see
- * what the protocol does, not that it stumbles.
+ * Mutants that each break one rule of VSR or of the shared runtime. They also remove internal
+ * assertions that would catch the bug, so that the simulator must detect the wrong behavior itself.
  */
 final class VsrMutants {
   private static final String PROTOCOL = "io.quorate.vsr.protocol.";
@@ -26,27 +25,27 @@ final class VsrMutants {
 
   private VsrMutants() {}
 
-  /** A primary whose disk is full leads on, though others have room. */
+  /** A primary with a full disk stays primary although its backups have free space. */
   static SourceMutant fullPrimaryStays() {
-    return SourceMutant.named("lead on with a full disk")
+    return SourceMutant.named("keep leading with a full disk")
         .replace(
             "io.quorate.core.quorum.FullDisks",
             "return enough && full.contains(self);",
             "return false;");
   }
 
-  /** The clock is read first, and then taken for the time of whatever has arrived meanwhile. */
+  /** The clock is read before the queues are drained, so new inputs get a stale timestamp. */
   static SourceMutant clockBeforeQueues() {
-    return SourceMutant.named("read the clock before looking at the queues")
+    return SourceMutant.named("read the clock before draining the queues")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
 
-  /** Consensus time goes wherever the clocks of a majority are set. */
+  /** Consensus time jumps with the wall clocks of a majority. */
   static SourceMutant wallClockBelieved() {
-    return SourceMutant.named("believe wall clocks that jump")
+    return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
@@ -57,7 +56,7 @@ final class VsrMutants {
             "shownNanos");
   }
 
-  /** Whoever hears of a later view enters it, whatever it promised the primary of its own. */
+  /** A backup enters a later view while its primary may still hold a lease. */
   static SourceMutant promiseForgotten() {
     return SourceMutant.named(
             "enter a later view within a lease (rule: Outwait a lease before entering a later"
@@ -65,7 +64,7 @@ final class VsrMutants {
         .replace(REPLICA, "if (viewChange.postpones(from, message, now)) {", "if (false) {");
   }
 
-  /** VRR §4.1 step 5: the primary commits what only it has. */
+  /** VRR §4.1 step 5: the primary commits ops without waiting for any backup. */
   static SourceMutant commitBeforeQuorum() {
     return SourceMutant.named(
             "commit before a quorum (rule: Count acknowledgements in their own view)")
@@ -75,7 +74,7 @@ final class VsrMutants {
             "long reached = log.durable();");
   }
 
-  /** What the new view lacks of the own log is cut off before the rest is there. */
+  /** A replica truncates uncommitted ops of the new view's log and then fetches them again. */
   static SourceMutant truncateThenFetch() {
     return SourceMutant.named(
             "truncate, then fetch (rule: Keep the old log until the new one is installed)")
@@ -88,7 +87,7 @@ final class VsrMutants {
             """);
   }
 
-  /** What a write holds back leaves before it. */
+  /** Acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
         .replace(
@@ -97,20 +96,21 @@ final class VsrMutants {
             "out.persist(write, List.of());\n    released.forEach(out::send);");
   }
 
-  /** A command that is logged again is executed again. */
+  /** A retried command is executed twice. */
   static SourceMutant noDedupe() {
-    return SourceMutant.named("drop dedupe at apply")
+    return SourceMutant.named("skip deduplication on apply")
         .replace(SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
   }
 
-  /** VRR §4.2 step 3: the longest log wins, whatever the view in which it was whole. */
+  /** VRR §4.2 step 3: the longest log is selected, regardless of its last normal view. */
   static SourceMutant longestLog() {
     return RuleMutants.without(Rule.LAST_NORMAL_VIEW);
   }
 
-  /** A log whose owner knows of no commit is taken for none. */
+  /** A view change ignores logs whose commit-number is 0. */
   static SourceMutant noCommitNoLog() {
-    return SourceMutant.named("take commit 0 for none (rule: Choose the log by view before length)")
+    return SourceMutant.named(
+            "ignore logs with commit-number 0 (rule: Choose the log by view before length)")
         .replace(
             CHOICE,
             "LogShape log = longest(canon);",
@@ -125,20 +125,20 @@ final class VsrMutants {
   /** VRR §4.1 step 5: an acknowledgement counts in any view. */
   static SourceMutant acknowledgedInAnyView() {
     return SourceMutant.named(
-            "PrepareOk without view (rule: Count acknowledgements in their own view)")
+            "ignore the view of a PrepareOk (rule: Count acknowledgements in their own view)")
         .replace(
             REPLICA,
             "if (message.view() < log.view()) {",
             "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
         .replace(
             PRIMARY,
-            "Check.that(op <= log.last(), \"op %s acknowledged beyond the last, %s\", op,"
+            "Check.that(op <= log.last(), \"acknowledged op %s exceeds last op %s\", op,"
                 + " log.last());",
             "")
         .replace(PRIMARY, "own == null || own.equals(hash),", "true,");
   }
 
-  /** A log is offered to a view that its owner may forget. */
+  /** DoViewChange is sent before the new view is durable. */
   static SourceMutant offerBeforePersist() {
     return SourceMutant.named("persist the view after sending (rule: Promise only what is durable)")
         .replace(
@@ -158,15 +158,16 @@ final class VsrMutants {
             """);
   }
 
-  /** A view is entered, its messages leave, and it is not written. */
+  /** A replica sends messages in a new view without persisting the view-number. */
   static SourceMutant viewNotWritten() {
     return SourceMutant.named("forget a view (rule: Promise only what is durable)")
         .replace(LOG, "    view = later;\n    superblockChanged = true;", "    view = later;");
   }
 
-  /** The log of a view is installed, and it is not written of which view it is. */
+  /** A replica installs a view's log without persisting the last normal view. */
   static SourceMutant normalViewNotWritten() {
-    return SourceMutant.named("forget whose log was installed (rule: Promise only what is durable)")
+    return SourceMutant.named(
+            "do not persist the last normal view (rule: Promise only what is durable)")
         .replace(
             LOG,
             "    lastNormalView = view;\n"
@@ -176,33 +177,34 @@ final class VsrMutants {
             "    lastNormalView = view;\n  }\n\n  private void cutAfter");
   }
 
-  /** A read is served by a round that had begun before it came. */
+  /** A read is confirmed by a heartbeat round that started before it arrived. */
   static SourceMutant joinedRound() {
     return SourceMutant.named(
-            "join a round that is under way (rule: Serve a read by a later round)")
+            "confirm a read with a round already in flight (rule: Serve a read by a later round)")
         .replace(
             ROUNDS,
             "queued.add(new Waiting(null, readId));",
             "(flying.isEmpty() ? queued : flying).add(new Waiting(null, readId));");
   }
 
-  /** A vote moves the voter. */
+  /** A replica that times out enters the next view without a quorum of votes. */
   static SourceMutant voteMoves() {
-    return SourceMutant.named("enter a view alone (rule: Vote without changing the view)")
+    return SourceMutant.named(
+            "enter a view without a quorum (rule: Vote without changing the view)")
         .replace(
             VIEW_CHANGE,
             "propose(Math.max(campaign, log.view() + 1), now, out);",
             "enter(log.view() + 1, \"on its own\", now, out);");
   }
 
-  /** A replica that may have lost ops takes part as if it had not. */
+  /** A replica that may have lost ops still counts in quorums. */
   static SourceMutant recoveringVotes() {
     return SourceMutant.named(
             "a recovering replica votes (rule: Take no part with an uncertain log)")
         .replace(LOG, "    return muted;\n", "    return false;\n");
   }
 
-  /** VRR §4.3: a replica whose disk is lost takes part as if it were new. */
+  /** VRR §4.3: a replica that has lost its disk rejoins without recovery. */
   static SourceMutant lostDiskVotes() {
     return SourceMutant.named(
             "a replica without its disk votes (rule: Recover a lost disk from a quorum)")
@@ -213,19 +215,19 @@ final class VsrMutants {
             "if (log.muted()) {\n      viewChange.explain");
   }
 
-  /** Of the runtime: what a write holds back leaves before it. */
+  /** The runtime sends messages before the write that they depend on is durable. */
   static SourceMutant releaseBeforeSync() {
-    return SourceMutant.named("release before sync (rule: Promise only what is durable)")
+    return SourceMutant.named("send messages before fsync (rule: Promise only what is durable)")
         .replace(
             "io.quorate.core.runtime.storage.LogWriter",
             "    store.write(group);\n",
             "    sender.flush();\n    store.write(group);\n");
   }
 
-  /** A snapshot stands for the primary's word where the log ends. */
+  /** A snapshot ends recovery before the primary has reported its last op. */
   static SourceMutant sureBySnapshot() {
     return SourceMutant.named(
-            "a snapshot makes sure of the log (rule: Take no part with an uncertain log)")
+            "end recovery with a snapshot (rule: Take no part with an uncertain log)")
         .replace(
             PROTOCOL + "Following",
             "log.lastNormalView() == log.view() && (!log.muted() || recovery.follows());\n"
@@ -233,23 +235,27 @@ final class VsrMutants {
             "log.lastNormalView() == log.view();\n    SnapshotRef");
   }
 
-  /** VRR §4.3 step 3: whoever answers first tells the view, though others may know a later one. */
+  /**
+   * VRR §4.3 step 3: recovery uses the first response, although other replicas may be in a later
+   * view.
+   */
   static SourceMutant anyAnswerSuffices() {
-    return SourceMutant.named("recover by one answer (rule: Recover a lost disk from a quorum)")
+    return SourceMutant.named(
+            "recover after a single response (rule: Recover a lost disk from a quorum)")
         .replace(
             PROTOCOL + "recovery.Amnesia",
             "answers.size() >= group.quorums().viewChange()",
             "!answers.isEmpty()");
   }
 
-  /** VRR §4.3, and why it is not enough: what was said before the loss counts after it. */
+  /** A DoViewChange sent before a disk loss still counts. VRR §4.3 alone does not prevent this. */
   static SourceMutant incarnationsForgotten() {
     return SourceMutant.named(
-            "count what an earlier incarnation offered (rule: Number each recovery)")
+            "count a DoViewChange from an earlier incarnation (rule: Number each recovery)")
         .replace(GATHERING, "    dropOutdated(out);\n", "");
   }
 
-  /** What is damaged counts as never had. */
+  /** A corrupt op is nacked as if it had never been received. */
   static SourceMutant corruptNacks() {
     return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged op)")
         .replace(
@@ -270,31 +276,32 @@ final class VsrMutants {
 
   /** The primary serves linearizable reads without asking the group. */
   static SourceMutant readWithoutRound() {
-    return SourceMutant.named("serve a read without a round (rule: Serve a read by a later round)")
+    return SourceMutant.named(
+            "serve a read without a heartbeat round (rule: Serve a read by a later round)")
         .replace(
             ROUNDS,
             "case ReadConsistency.Linearizable linearizable -> false;",
             "case ReadConsistency.Linearizable linearizable -> true;");
   }
 
-  /** A new primary serves reads before it has committed what it inherited. */
+  /** A new primary serves reads before it has committed the ops of earlier views. */
   static SourceMutant servableAtOnce() {
     return SourceMutant.named(
-            "serve a read before what was inherited (rule: Commit what was inherited before"
-                + " reading)")
+            "serve a read before inherited ops are committed (rule: Commit what was inherited"
+                + " before reading)")
         .replace(PRIMARY, "if (log.commit() >= inherited) {", "if (true) {");
   }
 
-  /** A member that comes back without its memory is taken for the one it was. */
+  /** A member that has lost its data rejoins without being detected. */
   static SourceMutant greetingUnheard() {
-    return SourceMutant.named("do not look at the greeting")
+    return SourceMutant.named("skip the handshake check")
         .replace(
             "io.quorate.core.group.peers.Recollection",
             "if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {",
             "if (who != null) {");
   }
 
-  /** VRR §7: other voters take over as soon as a quorum of theirs agrees. */
+  /** VRR §7: a reconfiguration commits without a quorum of the old voters. */
   static SourceMutant oldVotersNotAsked() {
     return SourceMutant.named(
             "do not ask the old voters (rule: Let the old voters end with the change)")
@@ -306,38 +313,38 @@ final class VsrMutants {
                 + "        : next == null || reached < at || group");
   }
 
-  /** VRR §7: other voters take over who may lack what was committed. */
+  /** VRR §7: the new voters take over although they may lack committed ops. */
   static SourceMutant newVotersNotAsked() {
     return SourceMutant.named(
             "do not ask the new voters (rule: Let the old voters end with the change)")
         .replace(PRIMARY, "return next == null || reached < at", "return next != null || true");
   }
 
-  /** VRR §7: a primary changes the members before it has committed what it inherited. */
+  /** VRR §7: a primary changes the membership before it has committed the ops of earlier views. */
   static SourceMutant changedBeforeInherited() {
     return SourceMutant.named(
-            "change the members before what was inherited (rule: Commit what was inherited before"
+            "reconfigure before inherited ops are committed (rule: Commit what was inherited before"
                 + " reading)")
         .replace("io.quorate.core.quorum.LeaderDuties", " && rounds.isServable()", "");
   }
 
-  /** VRR §7: the old voters go on after the op that names other ones. */
+  /** VRR §7: the old voters keep preparing ops after the reconfiguration op. */
   static SourceMutant preparedBehindOtherVoters() {
     return SourceMutant.named(
-            "prepare behind the configuration of other voters (rule: Let the old voters end with"
-                + " the change)")
+            "prepare ops after a reconfiguration op (rule: Let the old voters end with the change)")
         .replace(PRIMARY, "return open && log.nextVoters() == null;", "return open;")
         .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
   }
 
-  /** A view begins among the members of before, though the log names others. */
+  /** A view starts with a stale configuration because the latest one is corrupt. */
   static SourceMutant membersUnread() {
     return SourceMutant.named(
-            "lead the old members (rule: Know the members before the view begins)")
+            "start a view with a stale configuration (rule: Know the members before the view"
+                + " begins)")
         .replace(GATHERING, "!log.membersUnread()", "true");
   }
 
-  /** The target is applied to a log that is older or newer than the superblock. */
+  /** The superblock's list of missing ops is trusted after the log has lost writes. */
   static SourceMutant oldTargetBelieved() {
     return SourceMutant.named(
             "keep the target after a lost tail (rule: Trust no description of a log that lost its"
@@ -348,7 +355,7 @@ final class VsrMutants {
             "entries.ignoreCommitMarker();\n      restoreTarget(found.target());");
   }
 
-  /** Ops that a lost truncation has revived count as committed. */
+  /** Truncated ops that reappear after lost writes are treated as committed. */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
             "trust the commit marker after a lost tail (rule: Trust no description of a log that"
@@ -366,14 +373,15 @@ final class VsrMutants {
 
   /** A primary that has committed its own removal keeps its lease. */
   static SourceMutant removedPrimaryStays() {
-    return SourceMutant.named("lead after the own removal (rule: Step down when removed)")
+    return SourceMutant.named("stay primary after being removed (rule: Step down when removed)")
         .replace(REPLICA, "primary != null && !group.has(self)", "false");
   }
 
   /** Old voters that missed the commit of a change let a replica recover. */
   static SourceMutant recoveredAmongOldVoters() {
     return SourceMutant.named(
-            "recover during an open change (rule: Recover in no configuration that may have ended)")
+            "recover during a pending reconfiguration (rule: Recover in no configuration that may"
+                + " have ended)")
         .replace(PRIMARY, "halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
@@ -387,14 +395,14 @@ final class VsrMutants {
             "number = firstView + 1;");
   }
 
-  /** New voters are asked for a number that earlier voters may have granted. */
+  /** A recovering replica reuses an incarnation number that earlier voters may have granted. */
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
             "reuse an incarnation (rule: Count only answers of the present voters)")
         .replace(PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
   }
 
-  /** A restart during a recovery goes back to a lower number than a member may know. */
+  /** A restart during recovery resets the incarnation number below one that a peer may know. */
   static SourceMutant incarnationRestartsAtOne() {
     return SourceMutant.named("forget the requested incarnation (rule: Number each recovery)")
         .replace(

@@ -31,11 +31,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Each rule of VSR is missed by somebody. */
+/** Checks that a test or the simulator detects each VSR mutant. */
 @Tag("full")
 final class VsrMutantsTest implements MutantSuite {
 
-  /** A group drawn from the seed under faults drawn from the seed. */
+  /** Runs a random configuration under random faults. */
   static final class Swarm implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(6));
@@ -46,7 +46,7 @@ final class VsrMutantsTest implements MutantSuite {
     }
   }
 
-  /** One hard change of primaries after the other, in a group drawn from the seed. */
+  /** Forces repeated view changes in a randomly configured group. */
   static final class Takeovers implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(60)).faults("takeover");
@@ -64,7 +64,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.oldTargetBelieved(),
             LostTruncationTest.class,
             "aTargetThatDoesNotFitTheLogIsDropped",
-            "does not begin with what is here"),
+            "conflicts with the stored log"),
         story(
             VsrMutants.commitMarkerBelieved(),
             DamagedLogStoriesTest.class,
@@ -74,12 +74,12 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.revivedOpsSupplied(),
             LostTruncationTest.class,
             "aFormerPrimarySuppliesNoOpsInItsView",
-            "revived ops"),
+            "previously truncated ops"),
         story(
             MemberMutants.cutBehindSentSnapshot(),
             StateTransferTest.class,
             "theLogBehindASentSnapshotIsKept",
-            "what n3 needs next"),
+            "first retained slot"),
         member(
             MemberMutants.allVotersGoAtOnce(),
             "theOnlyVoterIsReplaced",
@@ -88,7 +88,7 @@ final class VsrMutantsTest implements MutantSuite {
             MemberMutants.snapshotNamesNobody(),
             DamageTest.class,
             "aSnapshotNamesTheMembersOfADamagedEntry",
-            "the members of the snapshot"),
+            "members after the snapshot"),
         story(
             VsrMutants.membersUnread(),
             DamageTest.class,
@@ -152,7 +152,7 @@ final class VsrMutantsTest implements MutantSuite {
         swarm(VsrMutants.acknowledgeBeforeSync(), 2),
         swarm(VsrMutants.noDedupe(), 4),
         takeover(VsrMutants.viewNotWritten(), 1, ""),
-        takeover(VsrMutants.normalViewNotWritten(), 2, "but would forget it"),
+        takeover(VsrMutants.normalViewNotWritten(), 2, "before persisting it"),
         takeover(VsrMutants.joinedRound(), 6, "stale read"),
         story(
             VsrMutants.longestLog(),
@@ -173,7 +173,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.offerBeforePersist(),
             ViewChangeStoriesTest.class,
             "aReplicaThatOfferedItsLogIsTrueToTheNewViewAfterACrash",
-            "but would forget it"),
+            "before persisting it"),
         story(
             VsrMutants.voteMoves(),
             ViewChangeStoriesTest.class,
@@ -189,7 +189,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.releaseBeforeSync(),
             RecoveryStoriesTest.class,
             "aBackupThatDiesInItsSyncHasAcknowledgedNothing",
-            "but would forget it"),
+            "before persisting it"),
         story(VsrMutants.sureBySnapshot(), RestartTest.class, "aSnapshotIsNoAnswer", "RECOVERING"),
         story(
             VsrMutants.anyAnswerSuffices(),
@@ -200,7 +200,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.incarnationsForgotten(),
             AmnesiaTest.class,
             "anOfferFromBeforeTheLossDoesNotCount",
-            "one log of two"),
+            "only one valid log"),
         story(
             VsrMutants.removedPrimaryStays(),
             RemovedPrimaryTest.class,
@@ -210,12 +210,12 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.recoveredAmongOldVoters(),
             LostDiskAndMembersTest.class,
             "oldVotersThatMissedTheCommitDoNotRecoverALostDisk",
-            "speaks in view"),
+            "went back to view"),
         story(
             VsrMutants.removedVotersAnswerCounted(),
             LostDiskAndMembersTest.class,
             "anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters",
-            "speaks in view"),
+            "went back to view"),
         story(
             VsrMutants.incarnationReusedByNewVoters(),
             AmnesiaTest.class,

@@ -30,7 +30,7 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replica whose disk was lost (VRR §4.3), and what the others do for it. */
+/** Tests both sides of the recovery protocol after a disk loss (VRR §4.3). */
 public final class AmnesiaTest {
   private static Commit commit(long view, long op, long commit) {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
@@ -51,14 +51,14 @@ public final class AmnesiaTest {
         view, question.incarnation(), question.nonce(), true, primary, List.of(known));
   }
 
-  /** Both others have answered, in view 1, of which n2 is primary. */
+  /** Returns a replica that has responses from both peers in view 1, whose primary is n2. */
   private static Fixture answered() {
     Fixture n1 = lost();
     n1.receive(N3, answer(n1, 1, false)).persist();
     return n1.receive(N2, answer(n1, 1, true)).persist();
   }
 
-  @Test // VRR §4.3 step 1: it asks all others, again and again, and says nothing else to anybody
+  @Test // VRR §4.3 step 1: the replica keeps sending Recovery to all peers, and nothing else.
   public void itAsksAndIsMute() {
     Fixture n1 = lost();
     assertThat(asked(n1)).isEqualTo(n1.lastTo(N3, Recovery.class));
@@ -80,17 +80,17 @@ public final class AmnesiaTest {
     assertThat(n1.status().lastSlot()).isZero();
   }
 
-  @Test // VRR §4.3 step 3: fewer than a view-change quorum may not know its latest view
+  @Test // VRR §4.3 step 3: only a view-change quorum is sure to know the latest view.
   public void oneAnswerIsNotEnough() {
     Fixture n1 = lost();
     n1.receive(N2, answer(n1, 1, true)).persist();
     n1.receive(N2, commit(1, 2, 0)).receive(N2, answer(n1, 1, true)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
     assertThat(n1.status().roleReason())
-        .contains("its disk was lost", "until 2 of n2, n3 have answered", "so far n2 has");
+        .contains("the disk was lost", "until 2 of n2, n3 reply", "replies so far: n2");
   }
 
-  @Test // VRR §4.3 step 3: the primary of the latest view must be among those who answer
+  @Test // VRR §4.3 step 3: the primary of the latest view must be among the responders.
   public void thePrimaryMustAnswer() {
     Fixture n1 = lost();
     n1.receive(N2, answer(n1, 1, true)).persist();
@@ -100,7 +100,7 @@ public final class AmnesiaTest {
     assertThat(n1.lastTo(N3, RequestStartView.class).view()).isEqualTo(2);
   }
 
-  @Test // VRR §4.3 step 3: the log, by state transfer; it counts again once it has all of it
+  @Test // VRR §4.3 step 3: the replica rejoins quorums once it has fetched the entire log.
   public void itTakesOverThePrimarysLog() {
     Fixture n1 = answered();
     assertThat(n1.status().phase()).isEqualTo("recovering-head");
@@ -117,19 +117,19 @@ public final class AmnesiaTest {
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(2);
   }
 
-  @Test // a crash at any point leaves it recovering
+  @Test
   public void aCrashMeanwhileChangesNothing() {
     Fixture n1 = lost();
     n1.receive(N2, answer(n1, 1, true)).persist().crashAndStart().persist();
     assertThat(n1.status().phase()).isEqualTo("recovering");
-    assertThat(asked(n1).view()).as("of which it has heard").isEqualTo(1);
+    assertThat(asked(n1).view()).as("the latest view seen").isEqualTo(1);
     Fixture later = answered();
     later.crashAndStart().persist().run(2_000);
     assertThat(later.status().phase()).isEqualTo("recovering-head");
     assertThat(later.out().sent).isEmpty();
   }
 
-  @Test // an answer to an earlier start may be older than what was promised since
+  @Test // A response from before the restart may predate later promises.
   public void anAnswerToAnEarlierStartDoesNotCount() {
     Fixture n1 = lost();
     n1.receive(N3, answer(n1, 1, false)).persist();
@@ -138,7 +138,7 @@ public final class AmnesiaTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
   }
 
-  @Test // a number that an earlier start has taken is not taken again
+  @Test // An incarnation number used before a restart is not reused.
   public void itTakesANewNumber() {
     Fixture n1 = lost();
     n1.receive(N3, answer(n1, 1, false)).persist();
@@ -147,7 +147,9 @@ public final class AmnesiaTest {
     n1.persist();
     assertThat(asked(n1)).isEqualTo(new Recovery(1, 5, nonce));
     n1.receive(N2, answer(n1, 1, true)).persist();
-    assertThat(n1.sentTo(N2, RequestStartView.class)).as("n3 has not granted 5").isEmpty();
+    assertThat(n1.sentTo(N2, RequestStartView.class))
+        .as("n3 has not granted incarnation 5")
+        .isEmpty();
     n1.receive(N3, answer(n1, 1, false)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
@@ -171,7 +173,7 @@ public final class AmnesiaTest {
     assertThat(n1.lastTo(n4, Recovery.class).incarnation()).isGreaterThan(1_000_000);
   }
 
-  @Test // an answer from before the answerer lost its own disk is forgotten there
+  @Test // A response is invalid if its sender has since lost its own disk.
   public void anAnswerOfAnEarlierIncarnationDoesNotCount() {
     Fixture n1 = lost();
     n1.receive(N3, answer(n1, 1, false)).persist();
@@ -181,7 +183,7 @@ public final class AmnesiaTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
 
-  @Test // VRR §4.3 step 2: a backup answers once it is durable that the sender has lost its disk
+  @Test // VRR §4.3 step 2: a backup responds after persisting the sender's new incarnation.
   public void aBackupAnswers() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).start().persist();
     n1.receive(N3, new Recovery(0, 1, 77));
@@ -193,10 +195,10 @@ public final class AmnesiaTest {
     n1.crashAndStart().receive(N3, new Recovery(0, 1, 78)).persist();
     assertThat(n1.lastTo(N3, RecoveryResponse.class).granted()).isFalse();
     n1.receive(N3, new Recovery(0, 1, 77)).persist();
-    assertThat(n1.lastTo(N3, RecoveryResponse.class).granted()).as("asked again").isTrue();
+    assertThat(n1.lastTo(N3, RecoveryResponse.class).granted()).as("a retry is granted").isTrue();
   }
 
-  @Test // VRR §4.3 step 2: only who is in normal operation answers
+  @Test // VRR §4.3 step 2: only replicas in normal operation respond.
   public void whoChangesViewsDoesNotAnswer() {
     Fixture n1 = new Fixture().left(2, 1, 1, 1).start().persist();
     n1.receive(N2, new Recovery(0, 1, 77)).persist();
@@ -205,7 +207,7 @@ public final class AmnesiaTest {
     assertThat(other.ignored(N2, Recovery.class)).isTrue();
   }
 
-  @Test // the primary's side: what was acknowledged on the lost disk no longer counts
+  @Test // Acknowledgements sent before the disk loss no longer count.
   public void thePrimaryForgetsWhatWasAcknowledged() {
     Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new Recovery(3, 1, 77)).persist();
@@ -213,19 +215,19 @@ public final class AmnesiaTest {
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 
-  @Test // §4.2 step 3: what a replica offered before it lost its disk counts for no view
+  @Test // §4.2 step 3: a DoViewChange sent before a disk loss no longer counts.
   public void anOfferFromBeforeTheLossDoesNotCount() {
     Fixture n1 = new Fixture().left(2, 2, 2, 2).start().persist();
     n1.receive(N2, new Recovery(0, 1, 77)).persist();
     DoViewChange before = new DoViewChange(3, 2, 0, shape(2), 1, List.of());
     n1.receive(N2, before).persist();
-    assertThat(n1.status().role()).as("its own is one log of two").isEqualTo(Role.CANDIDATE);
+    assertThat(n1.status().role()).as("only one valid log").isEqualTo(Role.CANDIDATE);
     List<Incarnation> own = List.of(new Incarnation(N2, 1, 77));
     n1.receive(N2, new DoViewChange(3, 2, 0, shape(2, 2), 2, List.of(), own)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // the same, if only another one knows of the loss
+  @Test // The new primary learns of the disk loss only from another DoViewChange.
   public void anOfferFromBeforeTheLossDoesNotCountIfAnotherKnows() {
     Fixture n1 = new Fixture().left(2, 2, 2, 2).start().persist();
     NodeId lost = N3;
@@ -233,6 +235,6 @@ public final class AmnesiaTest {
     n1.receive(N2, new DoViewChange(3, 2, 0, shape(2, 2), 2, List.of(), known));
     n1.receive(lost, new DoViewChange(3, 2, 0, shape(2, 2, 2), 3, List.of())).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.status().lastSlot()).as("op 3 and the view's first are none of it").isEqualTo(2);
+    assertThat(n1.status().lastSlot()).as("op 3 of the stale log is not selected").isEqualTo(2);
   }
 }

@@ -26,7 +26,7 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Damaged ops: perhaps acknowledged, so never denied, and mended by their hash. */
+/** Tests that corrupt ops are repaired by hash, and never nacked since they may be acknowledged. */
 public final class DamageTest {
   private static Commit commit(long op, long commit) {
     return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
@@ -36,7 +36,7 @@ public final class DamageTest {
     return new DoViewChange(3, normal, 0, shape(viewsOfOrigin), viewsOfOrigin.length, List.of());
   }
 
-  /** Restarted with ops of view 1, of which op 2 is damaged. */
+  /** Returns a restarted replica with three ops of view 1, of which op 2 is corrupt. */
   private static Fixture damaged() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1, 1);
     n1.disk().corrupt(2, 110);
@@ -51,7 +51,7 @@ public final class DamageTest {
     return n1.status().details().getOrDefault("faulty_slots", "none");
   }
 
-  @Test // the others are asked in turn, whatever anybody's role
+  @Test // Any peer can supply a copy, regardless of its role.
   void theOthersAreAskedInTurn() {
     Fixture n1 = damaged().tick();
     assertThat(n1.sentTo(N2, GetPrepares.class)).containsExactly(new GetPrepares(1, 2, 2));
@@ -60,7 +60,7 @@ public final class DamageTest {
     assertThat(n1.sentTo(N3, GetPrepares.class)).containsExactly(new GetPrepares(1, 2, 2));
   }
 
-  @Test // nothing but the very entry that was there is put in its place
+  @Test // Only an entry with the original hash can replace a corrupt op.
   void anotherEntryIsRefused() throws CorruptEntry {
     Fixture n1 = damaged().tick();
     n1.receive(N3, new Prepares(1, entries(0, 1).subList(1, 2)));
@@ -74,7 +74,7 @@ public final class DamageTest {
     assertThat(faulty(n1)).isEqualTo("1");
   }
 
-  @Test // it counts as damaged until what mends it is durable
+  @Test // An op counts as corrupt until its repair is durable.
   void theRightEntryMendsIt() {
     Fixture n1 = damaged().tick().receive(N3, second());
     assertThat(n1.out().writes.getFirst().repair())
@@ -82,7 +82,7 @@ public final class DamageTest {
         .containsExactly(second().entries().getFirst().hash());
     assertThat(faulty(n1)).isEqualTo("1");
     n1.receive(N2, second());
-    assertThat(n1.out().writes).as("once is enough").hasSize(1);
+    assertThat(n1.out().writes).as("a duplicate is not written").hasSize(1);
     n1.persist();
     assertThat(n1.status().details())
         .containsEntry("faulty_slots", "0")
@@ -90,7 +90,7 @@ public final class DamageTest {
     assertThat(n1.disk().open().read(2, 2, 1 << 20)).hasSize(1);
   }
 
-  @Test // no acknowledgement of what is damaged and not known to be committed
+  @Test // A corrupt op is not acknowledged unless it is known to be committed.
   void whatIsDamagedIsNotAcknowledged() {
     Fixture n1 = damaged().receive(N2, commit(3, 0));
     assertThat(n1.lastTo(N2, CommitOk.class).op()).isEqualTo(1);
@@ -100,7 +100,7 @@ public final class DamageTest {
     assertThat(committed.lastTo(N2, CommitOk.class).op()).isEqualTo(3);
   }
 
-  @Test // the gathering primary does not deny its own: too few deny, so it waits
+  @Test // Without the new primary's own nack there is no nack quorum, so the view change waits.
   void aNewPrimaryDoesNotDenyWhatItHasDamaged() {
     Fixture n1 = new Fixture().left(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
@@ -108,13 +108,15 @@ public final class DamageTest {
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.out().traces)
         .anySatisfy(trace ->
-            assertThat(trace.toString()).contains("nobody can give op 2").contains("too few deny"));
+            assertThat(trace.toString())
+                .contains("no intact copy of op 2")
+                .contains("too few nacks"));
     n1.run(140);
     assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.sentTo(N3, StartView.class)).isEmpty();
   }
 
-  @Test // with denials of n - q_r + 1 others it was never committed
+  @Test // n - q + 1 nacks, for a replication quorum of q, prove that the op was never committed.
   void whatAllOthersDenyIsGivenUp() {
     Fixture n1 = new Fixture().left(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
@@ -125,7 +127,7 @@ public final class DamageTest {
     assertThat(faulty(n1)).isEqualTo("none");
   }
 
-  @Test // a new primary mends its log before it begins the view
+  @Test
   void aNewPrimaryMendsItsLogFirst() {
     Fixture n1 = new Fixture().left(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
@@ -138,7 +140,7 @@ public final class DamageTest {
     assertThat(n1.lastTo(N2, StartView.class).log()).isEqualTo(shape(2, 2));
   }
 
-  @Test // what memory still has needs nobody else
+  @Test
   void memoryMendsWhatItStillHas() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).start();
     n1.step(new Event.Damaged(List.of(new FaultySlot(2, 1, n1.hashOf(2)))));
@@ -150,7 +152,7 @@ public final class DamageTest {
     assertThat(n1.status().details()).containsEntry("repaired_slots", "1");
   }
 
-  @Test // news of an entry that this log no longer has
+  @Test // The corruption reports refer to entries that are not in the log.
   void damageToAnotherEntryIsNoConcern() {
     Fixture n1 = new Fixture().left(2, 2, 1, 2).start();
     n1.step(new Event.Damaged(List.of(new FaultySlot(2, 1, entries(1, 1).get(1).hash()))));
@@ -159,7 +161,7 @@ public final class DamageTest {
     assertThat(faulty(n1)).isEqualTo("none");
   }
 
-  @Test // its own snapshot stands for what is damaged before it
+  @Test
   void whatASnapshotCoversIsCutOff() {
     Fixture n1 = damaged().receive(N2, commit(3, 3)).persist().step(new Event.Applied(3));
     n1.step(new Event.SnapshotSaved(Fixture.snapshotOf(8, 1, 1))).run(100).persist();
@@ -167,7 +169,7 @@ public final class DamageTest {
     assertThat(n1.status().firstSlot()).isEqualTo(3);
   }
 
-  @Test // who is asked for what it has damaged gives nothing
+  @Test
   void whatIsDamagedIsNotGiven() {
     Fixture n1 = damaged().receive(N3, new GetPrepares(1, 2, 2));
     long load = n1.out().loads.getFirst().loadId();
@@ -189,10 +191,10 @@ public final class DamageTest {
     assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
     n1.receive(N2, new StateChunk(1, snapshot, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(snapshot, 4, true));
-    assertThat(n1.out().members).as("the members of the snapshot").endsWith(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members).as("members after the snapshot").endsWith(LogWithLearner.MEMBERS);
   }
 
-  @Test // other committed ops may be mended later
+  @Test // Other committed ops can be repaired after the view has started.
   public void whoCannotReadTheMembersBeginsNoView() {
     List<Entry> ops = LogWithLearner.entries();
     LogShape log = new LogShape(0, 0, List.of(new LogShape.Run(1, 1)), 3, ops.getLast().hash());

@@ -34,7 +34,7 @@ final class Fixture extends CoreFixture<Fixture> {
     super(3);
   }
 
-  /** What a replica of a group of three finds that left this on its disk. */
+  /** Writes a superblock and a log with ops prepared in the given views. */
   Fixture left(long view, long lastNormalView, long... viewsOfOrigin) {
     return left(view, lastNormalView, entries(viewsOfOrigin));
   }
@@ -44,12 +44,12 @@ final class Fixture extends CoreFixture<Fixture> {
     return write(new DurableWrite(0, block, List.of(), 0, null, entries));
   }
 
-  /** What a replica of three finds whose disk was lost, once the operator has prepared it. */
+  /** Writes the state that {@code quorate recover} creates after a disk loss. */
   Fixture lostDisk() {
     return write(new DurableWrite(0, Superblock.LOST.encode(), 0, null, List.of()));
   }
 
-  /** The same, but that the log begins behind a snapshot. */
+  /** Writes a superblock, a snapshot, and a log that starts after the snapshot. */
   Fixture leftBehind(SnapshotRef ref, long view, long lastNormalView, Entry... entries) {
     snapshot(ref);
     byte[] block = new Superblock(view, lastNormalView, false, null).encode();
@@ -76,7 +76,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return new Now(nanos, WALL + nanos);
   }
 
-  /** Lets time pass, and what is due in it happen. */
+  /** Advances the clock and fires all timers that become due. */
   Fixture run(long millis) {
     long until = nanos + Duration.ofMillis(millis).toNanos();
     while (core.deadlineNanos() <= until) {
@@ -86,14 +86,14 @@ final class Fixture extends CoreFixture<Fixture> {
     return this;
   }
 
-  /** Asks for a linearizable read; returns its number. */
+  /** Requests a linearizable read and returns its ID. */
   long read() {
     return read(ReadConsistency.LINEARIZABLE);
   }
 
   /**
-   * Makes n1 primary of view 3, with a log that n2 offers, too, and knows to be committed so far.
-   * Nothing is acknowledged yet, nor anything prepared.
+   * Makes n1 the primary of view 3. n2 reports the same log with the given commit-number. No op has
+   * been prepared or acknowledged in the new view.
    */
   static Fixture leading(VsrConfig config, long commit, long... viewsOfOrigin) {
     Fixture n1 = new Fixture().config(config).left(3, 2, viewsOfOrigin).start();
@@ -103,8 +103,8 @@ final class Fixture extends CoreFixture<Fixture> {
   }
 
   /**
-   * The same, once n2 has acknowledged the log of the view and its first op, which has no command:
-   * all is committed, reads are served.
+   * Makes n1 the primary of view 3 and commits its entire log, including the view's initial no-op,
+   * so that it serves reads.
    */
   static Fixture serving(VsrConfig config, long... viewsOfOrigin) {
     Fixture n1 = leading(config, 0, viewsOfOrigin).answer(N2, viewsOfOrigin.length).persist();
@@ -115,7 +115,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return serving(VsrConfig.defaults(), viewsOfOrigin);
   }
 
-  /** A backup answers the last sign of life that was sent to it: it has so much. */
+  /** Delivers a backup's reply to the latest heartbeat, acknowledging ops up to {@code op}. */
   Fixture answer(NodeId backup, long op) {
     return answer(backup, lastTo(backup, VsrMessage.Commit.class), op);
   }
@@ -133,7 +133,7 @@ final class Fixture extends CoreFixture<Fixture> {
             now().wallNanos()));
   }
 
-  /** A backup acknowledges what it has, in this replica's view. */
+  /** Delivers a backup's PrepareOk in the current view. */
   Fixture acknowledge(NodeId backup, long op) {
     return acknowledge(backup, op, 0);
   }
@@ -142,13 +142,13 @@ final class Fixture extends CoreFixture<Fixture> {
     return receive(backup, new VsrMessage.PrepareOk(status().epoch(), op, hashOf(op), checkpoint));
   }
 
-  /** H(op) of this replica's log. */
+  /** Returns the chain hash of the given op in this replica's log. */
   ChainHash hashOf(long op) {
     Entry entry = core.log().get(op);
     return entry == null ? LogBase.EMPTY.hash() : entry.hash();
   }
 
-  /** What was sent so far is not looked at. */
+  /** Clears the recorded messages, commits and traces. */
   Fixture forget() {
     out.sent.clear();
     out.commits.clear();
@@ -156,7 +156,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return this;
   }
 
-  /** Whether a message was noticed and changed nothing. */
+  /** Returns true if a message of the given type was traced as ignored. */
   boolean ignored(NodeId from, Class<? extends VsrMessage> kind) {
     for (Trace trace : out.traces) {
       if (trace instanceof Trace.Ignored seen
@@ -168,7 +168,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return false;
   }
 
-  /** The log up to and including these ops, as a snapshot of so many bytes. */
+  /** Returns a snapshot of a log with ops prepared in the given views. */
   static SnapshotRef snapshotOf(int sizeBytes, long... viewsOfOrigin) {
     Entry last = entries(viewsOfOrigin).getLast();
     return LogFixture.snapshotAt(last, new byte[0], sizeBytes);
@@ -183,7 +183,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return this;
   }
 
-  /** Messages of a kind that left, and are forgotten. */
+  /** Returns the sent messages of the given type, and clears all recorded messages. */
   <M extends VsrMessage> List<M> taken(Class<M> kind) {
     List<M> found = new ArrayList<>();
     for (Outgoing each : out.sent) {
@@ -195,7 +195,7 @@ final class Fixture extends CoreFixture<Fixture> {
     return found;
   }
 
-  /** The shape of {@link #entries}. */
+  /** Returns the summary of the log that {@link #entries} creates. */
   static LogShape shape(long... viewsOfOrigin) {
     List<LogShape.Run> runs = new ArrayList<>();
     for (int i = 0; i < viewsOfOrigin.length; i++) {

@@ -24,7 +24,7 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What VRR §4.2 asks of votes, of the gathering of logs, and of views that do not begin. */
+/** Tests vote counting, log collection and failed view changes (VRR §4.2). */
 final class GatheringTest {
   private static Commit commit(long view, long op, long commit) {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
@@ -34,25 +34,25 @@ final class GatheringTest {
     return new DoViewChange(3, normal, commit, log, bodies, List.of());
   }
 
-  /** A backup of view 1, whose primary is n2. */
+  /** Returns a backup in view 1, whose primary is n2. */
   private static Fixture backup(long... viewsOfOrigin) {
     Fixture n1 = new Fixture().left(1, 1, viewsOfOrigin).start();
     return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().forget();
   }
 
-  /** In view 2, of which nothing but the number is known. */
+  /** Returns a replica that has entered view 2 but has not received its log. */
   private static Fixture inViewChange(long... viewsOfOrigin) {
     return backup(viewsOfOrigin).receive(N2, new StartViewChange(1, 2, true)).persist();
   }
 
-  @Test // step 1: votes expire, so that those of long ago never meet
+  @Test // Step 1: votes expire, so stale votes cannot form a quorum.
   void anOldVoteDoesNotCount() {
     Fixture n1 = backup(1).receive(N3, new StartViewChange(1, 2, false)).run(310);
     assertThat(n1.status().epoch()).isEqualTo(1);
     assertThat(n1.sentTo(N3, StartViewChange.class)).isNotEmpty();
   }
 
-  @Test // step 1: only votes for the same view make a quorum
+  @Test // Step 1: only votes for the same view form a quorum.
   void votesForDifferentViewsDoNotMeet() {
     Fixture n1 = Fixture.serving().acknowledge(N3, 1);
     n1.transfer(N3);
@@ -63,7 +63,7 @@ final class GatheringTest {
     assertThat(n1.status().epoch()).isEqualTo(5);
   }
 
-  @Test // step 1: who asks for a view joins those that ask for a later one
+  @Test // Step 1: a replica that is voting for a view switches to a later proposed view.
   void theLaterViewIsAskedFor() {
     Fixture n1 = backup(1).run(310).forget().receive(N3, new StartViewChange(1, 5, false));
     assertThat(n1.sentTo(N2, StartViewChange.class))
@@ -71,7 +71,7 @@ final class GatheringTest {
     assertThat(n1.status().epoch()).isEqualTo(5);
   }
 
-  @Test // steps 1 and 2: a vote needs no disk, a log does, and is given until the view begins
+  @Test // Steps 1 and 2: DoViewChange waits for the disk, and is resent until the view starts.
   void theLogIsGivenUntilTheViewBegins() {
     Fixture n1 = inViewChange(1, 1);
     assertThat(n1.sentTo(N3, DoViewChange.class)).hasSize(1);
@@ -83,7 +83,7 @@ final class GatheringTest {
     assertThat(n1.sentTo(N3, DoViewChange.class)).isEmpty();
   }
 
-  @Test // step 2: normal operation stops: nothing of the old view is taken or acknowledged
+  @Test // Step 2: ops from the old view are no longer appended or acknowledged.
   void normalOperationStops() {
     Fixture n1 = inViewChange(1).forget();
     n1.receive(N2, new Prepare(1, 1, entries(1, 1).get(1))).receive(N2, commit(1, 2, 2)).persist();
@@ -93,18 +93,18 @@ final class GatheringTest {
     assertThat(n1.status().commitSlot()).isZero();
   }
 
-  @Test // step 3: q_v logs, one of them its own, which must be durable as it is told
+  @Test // Step 3: the quorum must include the new primary's own durable log.
   void aPrimaryGathersAQuorumOfLogs() {
     Fixture n1 = backup(1).receive(N2, new StartViewChange(1, 3, true));
     n1.receive(N2, change(1, 0, shape(1), 1));
-    assertThat(n1.out().writes).as("nothing is chosen yet").hasSize(1);
+    assertThat(n1.out().writes).as("no log is selected yet").hasSize(1);
     n1.persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
     Fixture alone = backup(1).receive(N2, new StartViewChange(1, 3, true)).persist();
     assertThat(alone.status().role()).isEqualTo(Role.CANDIDATE);
   }
 
-  @Test // step 3: an op that is known by name only, and denied by enough, was never committed
+  @Test // Step 3: an op that no replica stores and a quorum nacks was never committed.
   void whatNobodyHoldsAndEnoughDenyIsCutOff() {
     Fixture n1 = new Fixture().left(3, 2, 2).start();
     n1.receive(N2, change(2, 0, shape(2, 2), 1)).persist();
@@ -112,15 +112,15 @@ final class GatheringTest {
     assertThat(n1.lastTo(N3, StartView.class).log().op()).isEqualTo(1);
   }
 
-  @Test // step 3: known by name to one, held by another of an earlier view: fetched from there
+  @Test // Step 3: a missing op can be fetched from a replica with an earlier last normal view.
   void anOpIsTakenFromWhoeverHoldsIt() {
     Fixture n1 = new Fixture().left(3, 2, 1).start();
     n1.receive(N3, change(1, 0, shape(1, 1, 1), 3)).persist();
-    assertThat(n1.status().role()).as("the log of view 2 is n1's: one op").isEqualTo(Role.LEADER);
+    assertThat(n1.status().role()).as("n1 already has the selected log").isEqualTo(Role.LEADER);
     Fixture named = new Fixture().left(3, 1, 1).start();
     named.receive(N2, change(2, 2, shape(1, 1, 2), 1)).persist();
     assertThat(named.status().role())
-        .as("op 2 is committed, nobody has it")
+        .as("committed op 2 is not available yet")
         .isEqualTo(Role.CANDIDATE);
     named.receive(N3, change(1, 0, shape(1, 1), 2)).persist().run(60);
     assertThat(named.sentTo(N3, GetPrepares.class)).isNotEmpty();
@@ -129,7 +129,7 @@ final class GatheringTest {
     assertThat(named.lastTo(N2, StartView.class).log().op()).isEqualTo(2);
   }
 
-  @Test // step 3: what does not fit the chosen log is not taken, whoever gives it
+  @Test // Step 3: fetched ops must match the selected log.
   void anOpOfAnotherLogIsNotTaken() {
     Fixture n1 = new Fixture().left(3, 1, 1, 1).start();
     n1.receive(N2, change(2, 0, shape(1, 2), 2)).persist();
@@ -140,7 +140,7 @@ final class GatheringTest {
     assertThat(n1.epochs()).containsExactly(1L, 2L);
   }
 
-  @Test // step 3: a log that comes when the choice is made changes nothing
+  @Test // Step 3: a DoViewChange that arrives after the selection does not change it.
   void theChoiceIsMadeOnce() {
     Fixture n1 = new Fixture().left(3, 1, 1).start();
     n1.receive(N2, change(2, 0, shape(1, 2), 2)).persist();
@@ -149,7 +149,7 @@ final class GatheringTest {
     assertThat(n1.lastTo(N3, StartView.class).log()).isEqualTo(shape(1, 2));
   }
 
-  @Test // step 3: the commit of whoever knows most; nothing of it is asked for again
+  @Test // Step 3: ops up to the highest reported commit-number need no new acknowledgements.
   void theHighestCommitIsTaken() {
     Fixture n1 = Fixture.leading(VsrConfig.defaults(), 2, 1, 2, 2);
     assertThat(n1.status().commitSlot()).isEqualTo(2);
@@ -158,7 +158,7 @@ final class GatheringTest {
     assertThat(n1.out().commits).containsExactly(2L, 3L);
   }
 
-  @Test // step 3: its choice is durable before it fetches: a crash does not undo it
+  @Test // Step 3: the selection is persisted before missing ops are fetched.
   void theChoiceSurvivesACrash() {
     Fixture n1 = new Fixture().left(3, 1, 1, 1).start();
     n1.receive(N2, change(2, 0, shape(1, 2), 2)).persist();
@@ -169,7 +169,7 @@ final class GatheringTest {
     assertThat(offered.bodies()).isEqualTo(1);
   }
 
-  @Test // a new primary that cannot be given what it lacks makes room
+  @Test // A new primary that needs compacted ops proposes the next view.
   void aPrimaryThatLacksTheBeginningYields() {
     LogShape behind = new LogShape(3, 1, List.of(new LogShape.Run(4, 2)), 4, null);
     Fixture n1 = new Fixture().left(3, 1, 1).start();
@@ -179,7 +179,7 @@ final class GatheringTest {
     assertThat(n1.epochs()).containsExactly(1L);
   }
 
-  @Test // step 5: the log of a view is installed once
+  @Test // Step 5: the log of a view is installed only once.
   void aRepeatedStartViewChangesNothing() {
     Fixture n1 = inViewChange(1, 1).receive(N3, new StartView(2, 0, shape(1, 1), 0)).persist();
     n1.forget().receive(N3, new StartView(2, 0, shape(1, 1), 0));
@@ -187,7 +187,7 @@ final class GatheringTest {
     assertThat(n1.out().sent).isEmpty();
   }
 
-  @Test // step 5: what is committed here is in the log of every later view
+  @Test // Step 5: the log of every later view must contain all committed ops.
   void aLogWithoutWhatIsCommittedStopsTheBackup() {
     Fixture n1 = backup(1, 1).receive(N2, commit(1, 2, 2));
     n1.forget().receive(N3, new StartView(2, 0, shape(1, 2), 0));
@@ -198,7 +198,7 @@ final class GatheringTest {
     assertThat(n1.out().writes).allMatch(write -> write.truncateFrom() == 0);
   }
 
-  @Test // step 5: if where the logs part is no longer in memory it is read back first
+  @Test // Step 5: the last matching op is read from disk if it is no longer in memory.
   void whereTheLogsPartIsReadBack() {
     VsrConfig.Pipeline p = VsrConfig.Pipeline.defaults();
     VsrConfig small =
@@ -222,11 +222,11 @@ final class GatheringTest {
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(3);
   }
 
-  @Test // a view whose primary is dead, too, is left for the next
+  @Test // If the new primary is also down, the replicas move on to the next view.
   void aViewThatDoesNotBeginIsLeft() {
     Fixture n1 = inViewChange(1).forget();
     n1.run(290);
-    assertThat(n1.sentTo(N2, StartViewChange.class)).as("it is given more time").isEmpty();
+    assertThat(n1.sentTo(N2, StartViewChange.class)).as("the timeout has doubled").isEmpty();
     n1.run(310);
     assertThat(n1.sentTo(N2, StartViewChange.class)).contains(new StartViewChange(2, 3, false));
     n1.receive(N2, new StartViewChange(2, 3, false)).persist();
@@ -235,7 +235,7 @@ final class GatheringTest {
     assertThat(n1.status().epoch()).isEqualTo(3);
   }
 
-  @Test // a replica in no quorum neither votes nor enters by votes, nor gathers
+  @Test // A recovering replica does not vote, count votes or collect logs.
   void whoIsUncertainGathersNothing() {
     Fixture n1 = new Fixture().left(3, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, change(1, 0, shape(1), 1)).receive(N3, change(1, 0, shape(1), 1)).persist();

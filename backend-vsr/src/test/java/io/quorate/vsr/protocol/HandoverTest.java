@@ -18,9 +18,9 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Handover: a change, by VRR §4.2, to the next view of whoever is to be primary. */
+/** Tests leadership transfer, which is a view change (VRR §4.2) to the target's next view. */
 final class HandoverTest {
-  @Test // it prepares nothing any more, and yields once the target has everything
+  @Test // The primary stops preparing ops, and steps down once the target has caught up.
   void theTargetHasTheWholeLogFirst() {
     Fixture n1 = Fixture.serving().propose("x").persist();
     n1.transfer(N2);
@@ -30,7 +30,7 @@ final class HandoverTest {
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
     n1.acknowledge(N3, 2);
-    assertThat(n1.sentTo(N2, StartViewChange.class)).as("not the target").isEmpty();
+    assertThat(n1.sentTo(N2, StartViewChange.class)).as("the target has not caught up").isEmpty();
     n1.acknowledge(N2, 2);
     assertThat(n1.sentTo(N2, StartViewChange.class))
         .containsExactly(new StartViewChange(3, 4, true));
@@ -38,7 +38,7 @@ final class HandoverTest {
         .containsExactly(new StartViewChange(3, 4, true));
   }
 
-  @Test // views are skipped, so that anybody can be the target
+  @Test // Views are skipped, so any voter can be the target.
   void theViewAskedForIsTheTargetsNext() {
     Fixture n1 = Fixture.serving().acknowledge(N3, 1);
     n1.transfer(N3);
@@ -46,7 +46,7 @@ final class HandoverTest {
         .containsExactly(new StartViewChange(3, 5, true));
   }
 
-  @Test // signs of life would take back the votes that were asked for
+  @Test // Heartbeats would make the backups withdraw their votes.
   void theVoteIsRepeatedAndNoSignOfLifeIsSent() {
     Fixture n1 = Fixture.serving();
     n1.transfer(N2);
@@ -58,7 +58,7 @@ final class HandoverTest {
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // it ends when a quorum has asked for the view; the operator hears of it
+  @Test // The admin request completes when a quorum has voted for the new view.
   void theOperatorIsToldWhenItIsDone() {
     Fixture n1 = Fixture.serving();
     long request = n1.transfer(N2);
@@ -69,7 +69,7 @@ final class HandoverTest {
     assertThat(n1.lastTo(N2, DoViewChange.class).lastNormalView()).isEqualTo(3);
   }
 
-  @Test // the target need not miss the primary, nor wait for a timeout
+  @Test // The target does not wait for a view-change timeout.
   void theTargetLeadsAtOnce() {
     Fixture n1 = new Fixture().left(1, 1, 1).start();
     n1.receive(N2, new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
@@ -79,7 +79,7 @@ final class HandoverTest {
     assertThat(n1.lastTo(N3, StartView.class).view()).isEqualTo(3);
   }
 
-  @Test // a target that does not take over in time is no reason to stop
+  @Test // The primary resumes if the target does not take over in time.
   void itIsGivenUpInTime() {
     Fixture n1 = Fixture.serving();
     long request = n1.transfer(N2);
@@ -92,10 +92,10 @@ final class HandoverTest {
     assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.sentTo(N2, Commit.class)).isNotEmpty();
     n1.receive(N2, new StartViewChange(3, 4, false));
-    assertThat(n1.status().role()).as("a late vote").isEqualTo(Role.LEADER);
+    assertThat(n1.status().role()).as("a late vote is ignored").isEqualTo(Role.LEADER);
   }
 
-  @Test // without a name, whoever has most of the log
+  @Test
   void whoIsFurthestIsChosen() {
     Fixture n1 = Fixture.serving().propose("x").persist().acknowledge(N3, 2);
     n1.transfer(null);
@@ -104,7 +104,7 @@ final class HandoverTest {
     assertThat(n1.out().admins).isEmpty();
   }
 
-  @Test // what cannot be done is refused
+  @Test
   void whatCannotBeDoneIsRefused() {
     Fixture n1 = Fixture.serving();
     long self = n1.transfer(N1);
@@ -120,7 +120,7 @@ final class HandoverTest {
     assertThat(backup.out().admins).containsEntry(notPrimary, "NOT_LEADER");
   }
 
-  @Test // a view that ends before the target was ready was not handed over
+  @Test // The transfer fails if the view ends before the target has caught up.
   void aViewThatEndsBeforeIsToldToTheOperator() {
     Fixture n1 = Fixture.serving();
     long request = n1.transfer(N3);

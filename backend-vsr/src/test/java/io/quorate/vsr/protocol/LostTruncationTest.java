@@ -22,7 +22,7 @@ import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A lost tail has undone a truncation: the log is older than the superblock says. */
+/** Tests recovery when lost writes undo a log truncation but the superblock is current. */
 public final class LostTruncationTest {
   private static final long[] LOG_OF_VIEW_4 = {1, 2, 2, 2};
 
@@ -62,15 +62,15 @@ public final class LostTruncationTest {
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** Its backups still take it for their primary, and would append and commit what it sends. */
+  /** The backups still consider it their primary, and would commit any ops it sent. */
   @Test
   public void aFormerPrimarySuppliesNoOpsInItsView() {
     Fixture n1 = new Fixture().left(3, 3, 1, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, new GetPrepares(3, 2, Long.MAX_VALUE)).persist();
-    assertThat(n1.sentTo(N2, Prepares.class)).as("revived ops").isEmpty();
+    assertThat(n1.sentTo(N2, Prepares.class)).as("previously truncated ops").isEmpty();
   }
 
-  /** There the receiver verifies each op, and this may be the last good copy of a damaged one. */
+  /** In a later view the receiver verifies each op, and this may be the last intact copy. */
   @Test
   void aFormerPrimarySuppliesOpsInALaterView() {
     Fixture n1 = new Fixture().left(3, 3, 1, 1, 1).uncertainHead().start().persist();

@@ -18,12 +18,12 @@ import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
 import org.junit.jupiter.api.Test;
 
-/** Members change by ops of the log: VRR §7. */
+/** Tests reconfiguration (VRR §7). */
 public final class MemberChangeTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final MemberChange LEARNER = new MemberChange.Add(N4, "d:1", true);
 
-  /** Until then a primary does not know whether the last change is committed. */
+  /** A new primary does not yet know whether the previous change is committed. */
   @Test
   public void nothingChangesBeforeWhatWasInheritedIsCommitted() {
     Fixture primary = Fixture.leading(VsrConfig.defaults(), 0, 1, 2).answer(N2, 0).persist();
@@ -37,13 +37,13 @@ public final class MemberChangeTest {
     assertThat(primary.out().admins).containsEntry(granted, "done");
   }
 
-  /** Other voters begin with a view of their own, and nothing is prepared in between. */
+  /** A new set of voters starts in a new view, and no op is prepared during the transition. */
   @Test
   void otherVotersBeginWithAViewOfTheirOwn() {
     Fixture primary = Fixture.serving(1, 2);
     primary.change(new MemberChange.Remove(N3));
     primary.persist().acknowledge(N2, 4).run(60).persist();
-    assertThat(primary.status().lastSlot()).as("n3 is leaving, then it is gone").isEqualTo(5);
+    assertThat(primary.status().lastSlot()).as("the removal takes two ops").isEqualTo(5);
     primary.propose("too late");
     assertThat(primary.status().lastSlot()).isEqualTo(5);
     assertThat(primary.status().epoch()).isEqualTo(3);
@@ -56,7 +56,7 @@ public final class MemberChangeTest {
     }
   }
 
-  /** A learner is fed from when its place is committed, and its word does not count. */
+  /** A learner receives ops once its addition is committed, but does not count towards a quorum. */
   @Test
   void aLearnerGetsOpsAndIsNotCounted() {
     Fixture primary = Fixture.serving(1, 2);
@@ -64,12 +64,12 @@ public final class MemberChangeTest {
     primary.persist().acknowledge(N2, 4).propose("x").persist();
     assertThat(primary.sentTo(N4, Prepare.class)).hasSize(1);
     primary.acknowledge(N4, 5);
-    assertThat(primary.status().commitSlot()).as("on one voter and a learner").isEqualTo(4);
+    assertThat(primary.status().commitSlot()).as("a learner does not count").isEqualTo(4);
     primary.acknowledge(N2, 5);
     assertThat(primary.status().commitSlot()).isEqualTo(5);
   }
 
-  /** Nobody looks after a replica that is gone, so its snapshot would be on its way for ever. */
+  /** A removed replica is no longer tracked, so its snapshot transfer would never finish. */
   @Test
   void nothingIsSentToALearnerThatWasRemoved() {
     Fixture primary =
@@ -87,7 +87,7 @@ public final class MemberChangeTest {
     primary.step(new Event.Applied(5));
     primary.step(new Event.SnapshotSaved(Fixture.snapshotOf(8, 1, 2, 3, 3)));
     primary.acknowledge(N2, 5, 4).run(50);
-    assertThat(primary.status().firstSlot()).as("no log is kept for it").isEqualTo(5);
+    assertThat(primary.status().firstSlot()).as("no ops are retained for the learner").isEqualTo(5);
   }
 
   @Test

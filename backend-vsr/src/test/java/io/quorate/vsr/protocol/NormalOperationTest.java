@@ -31,13 +31,13 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Normal operation (VRR §4.1): from the primary's prepare to everybody's commit. */
+/** Tests normal operation (VRR §4.1), from Prepare to commit. */
 final class NormalOperationTest {
   private static Commit commit(long view, long op, long commit) {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 77);
   }
 
-  /** A backup of view 1, whose primary is n2. */
+  /** Returns a backup in view 1, whose primary is n2. */
   private static Fixture backup(long... viewsOfOrigin) {
     Fixture n1 = new Fixture().left(1, 1, viewsOfOrigin).start();
     return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().forget();
@@ -49,7 +49,7 @@ final class NormalOperationTest {
     return new Prepare(1, commit, entries(views).get((int) op - 1));
   }
 
-  @Test // §4.1 step 3: everybody gets the op in its place, while the primary's disk still works
+  @Test // §4.1 step 3: the primary sends ops in order, in parallel with its own write.
   void opsAreSentInOrderBeforeTheyAreDurable() {
     Fixture n1 = Fixture.serving(1).propose("a").propose("b");
     assertThat(n1.sentTo(N3, Prepare.class))
@@ -63,12 +63,12 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
-  @Test // §4.1 step 6: large ops do not make a primary look dead
+  @Test // §4.1 step 6: large ops must not delay heartbeats.
   void signsOfLifeOvertakeManyBytes() {
     Fixture n1 = Fixture.serving().propose("x".repeat(100_000)).forget().tick();
     assertThat(n1.sentTo(N2, Commit.class))
         .extracting(Commit::op, Commit::mayOvertake)
-        .as("one that overtakes names no op: the backup would ask for what is on its way")
+        .as("an overtaking heartbeat has no op-number, so ops in flight are not requested")
         .containsExactly(tuple(0L, true), tuple(2L, false));
     n1.acknowledge(N2, 2).forget().tick();
     assertThat(n1.sentTo(N2, Commit.class)).extracting(Commit::op).containsExactly(2L);
@@ -81,31 +81,31 @@ final class NormalOperationTest {
     assertThat(n1.run(40).sentTo(N2, GetPrepares.class)).isEmpty();
   }
 
-  @Test // §4.1 step 5: a quorum of disks, of which the primary's is one like the others
+  @Test // §4.1 step 5: an op must be durable on a quorum, which need not include the primary.
   void anOpIsCommittedByAQuorumOfDisks() {
     Fixture n1 = Fixture.serving().propose("a");
     n1.acknowledge(N2, 2);
-    assertThat(n1.status().commitSlot()).as("one disk of three").isEqualTo(1);
+    assertThat(n1.status().commitSlot()).as("durable on one of three").isEqualTo(1);
     n1.acknowledge(N2, 2);
-    assertThat(n1.status().commitSlot()).as("the same one again").isEqualTo(1);
+    assertThat(n1.status().commitSlot()).as("duplicate acknowledgement").isEqualTo(1);
     n1.acknowledge(N3, 2);
-    assertThat(n1.status().commitSlot()).as("without its own").isEqualTo(2);
+    assertThat(n1.status().commitSlot()).as("durable on both backups").isEqualTo(2);
     n1.persist().propose("b").persist();
-    assertThat(n1.status().commitSlot()).as("its own alone").isEqualTo(2);
+    assertThat(n1.status().commitSlot()).as("durable only on the primary").isEqualTo(2);
     n1.acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(2L, 3L);
   }
 
-  @Test // §4.1 step 5: an acknowledgement is for all ops before it, too
+  @Test // §4.1 step 5: an acknowledgement also covers all earlier ops.
   void acknowledgementsAreCumulative() {
     Fixture n1 = Fixture.serving().propose("a").propose("b").propose("c").persist();
     n1.acknowledge(N3, 4);
     assertThat(n1.out().commits).containsExactly(4L);
     n1.acknowledge(N3, 3);
-    assertThat(n1.status().commitSlot()).as("one that was overtaken").isEqualTo(4);
+    assertThat(n1.status().commitSlot()).as("reordered acknowledgement").isEqualTo(4);
   }
 
-  @Test // more replicas than a majority if so configured
+  @Test // The replication quorum can be configured to exceed a majority.
   void aLargerReplicationQuorumIsWaitedFor() {
     VsrConfig all =
         VsrConfig.defaults()
@@ -116,33 +116,33 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 
-  @Test // §4.1 step 5: what was acknowledged in an earlier view counts for nothing
+  @Test // §4.1 step 5: acknowledgements count only in their own view.
   void anAcknowledgementOfAnEarlierViewDoesNotCount() {
     Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1, 2);
     n1.receive(N3, new PrepareOk(2, 2, n1.hashOf(2), 0));
     assertThat(n1.ignored(N3, PrepareOk.class)).isTrue();
     assertThat(n1.status().commitSlot()).isZero();
     n1.acknowledge(N3, 2);
-    assertThat(n1.status().commitSlot()).as("ops of earlier views, in this one").isEqualTo(2);
+    assertThat(n1.status().commitSlot()).as("acknowledged in the current view").isEqualTo(2);
   }
 
-  @Test // an acknowledgement names the op by its hash
+  @Test // An acknowledgement includes the hash of the op.
   void anAcknowledgementOfAnotherLogStopsThePrimary() {
     Fixture n1 = Fixture.serving().propose("a");
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, ChainHash.ROOT, 0)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n2 acknowledges another log than the view's, up to op 2");
+        .hasMessageContaining("n2 acknowledged op 2 with a hash that differs from the primary's");
   }
 
-  @Test // §4.1 step 5: nobody can have in this view what its primary has not prepared
+  @Test // §4.1 step 5: a backup cannot have an op that the primary has not prepared.
   void anAcknowledgementBeyondTheLogStopsThePrimary() {
     Fixture n1 = Fixture.serving();
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, null, 0)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("op 2 acknowledged beyond the last");
+        .hasMessageContaining("acknowledged op 2 exceeds last op");
   }
 
-  @Test // §4.1 step 5: only the primary counts
+  @Test // §4.1 step 5: only the primary counts acknowledgements.
   void aBackupCountsNoAcknowledgement() {
     Fixture n1 = backup(1);
     n1.receive(N3, new PrepareOk(1, 1, n1.hashOf(1), 0));
@@ -150,10 +150,10 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isZero();
   }
 
-  @Test // §4.1 step 6: backups hear of a commit by the next prepare, or the next sign of life
+  @Test // §4.1 step 6: backups learn of a commit from the next Prepare or heartbeat.
   void commitIsToldByTheNextMessage() {
     Fixture n1 = Fixture.serving().propose("a").persist().forget().acknowledge(N2, 2);
-    assertThat(n1.out().sent).as("no message of its own").isEmpty();
+    assertThat(n1.out().sent).as("no separate commit message").isEmpty();
     n1.propose("b");
     assertThat(n1.lastTo(N3, Prepare.class).commit()).isEqualTo(2);
     n1.persist().acknowledge(N2, 3).run(50);
@@ -162,7 +162,7 @@ final class NormalOperationTest {
     assertThat(sign.commit()).isEqualTo(3);
   }
 
-  @Test // §4.1 step 4: the acknowledgement leaves once the op is durable
+  @Test // §4.1 step 4: PrepareOk is sent only after the op is durable.
   void aBackupAcknowledgesWhatIsDurable() {
     Fixture n1 = backup(1).receive(N2, prepare(0, 2));
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
@@ -171,7 +171,7 @@ final class NormalOperationTest {
         .containsExactly(new PrepareOk(1, 2, prepare(0, 2).entry().hash(), 0));
   }
 
-  @Test // §4.1 step 4: ops are taken in order; what is early waits
+  @Test // §4.1 step 4: ops are appended in order, and out-of-order ops are buffered.
   void aBackupTakesOpsInOrder() {
     Fixture n1 = backup().receive(N2, prepare(0, 3)).receive(N2, prepare(0, 2));
     assertThat(n1.status().lastSlot()).isZero();
@@ -182,7 +182,7 @@ final class NormalOperationTest {
     assertThat(n1.sentTo(N2, PrepareOk.class)).extracting(PrepareOk::op).containsExactly(3L);
   }
 
-  @Test // a gap may close by itself; if it does not the backup asks
+  @Test // Missing ops may still be in flight, so the backup waits briefly before requesting them.
   void aGapIsAskedForAfterAWhile() {
     Fixture n1 = backup(1).receive(N2, prepare(0, 3));
     assertThat(n1.sentTo(N2, GetPrepares.class)).isEmpty();
@@ -191,10 +191,10 @@ final class NormalOperationTest {
         .containsExactly(new GetPrepares(1, 2, Long.MAX_VALUE));
     n1.receive(N2, new Prepares(1, List.of(prepare(0, 2).entry()))).persist().run(100);
     assertThat(n1.status().lastSlot()).isEqualTo(3);
-    assertThat(n1.sentTo(N2, GetPrepares.class)).as("asked once").hasSize(1);
+    assertThat(n1.sentTo(N2, GetPrepares.class)).as("requested only once").hasSize(1);
   }
 
-  @Test // what is early has a bound
+  @Test
   void whatIsEarlyIsKeptWithinABound() {
     Pipeline p = Pipeline.defaults();
     VsrConfig none =
@@ -213,7 +213,7 @@ final class NormalOperationTest {
     assertThat(n1.sentTo(N2, GetPrepares.class)).contains(new GetPrepares(1, 3, Long.MAX_VALUE));
   }
 
-  @Test // §4.1: a message may come twice
+  @Test // §4.1: messages may be duplicated.
   void aRepeatedPrepareChangesNothing() {
     Fixture n1 = backup(1).receive(N2, prepare(0, 2)).persist().forget();
     n1.receive(N2, prepare(0, 2));
@@ -221,7 +221,7 @@ final class NormalOperationTest {
     assertThat(n1.out().sent).isEmpty();
   }
 
-  @Test // §4.1 step 7: a backup commits what it has of what it hears to be committed
+  @Test // §4.1 step 7: a backup commits its stored ops up to the primary's commit-number.
   void aBackupCommitsWhatItHas() {
     Fixture n1 = backup(1).receive(N2, prepare(1, 2));
     assertThat(n1.out().commits).containsExactly(1L);
@@ -229,17 +229,17 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     n1.receive(N2, prepare(2, 3));
     n1.receive(N2, new Prepares(1, List.of(prepare(0, 4).entry())));
-    assertThat(n1.status().commitSlot()).as("what was heard is not forgotten").isEqualTo(4);
+    assertThat(n1.status().commitSlot()).as("the highest commit-number is kept").isEqualTo(4);
   }
 
-  @Test // §4.1 step 6: the sign of life tells of ops that got lost
+  @Test // §4.1 step 6: the op-number in a heartbeat reveals lost Prepare messages.
   void theSignOfLifeTellsOfLostOps() {
     Fixture n1 = backup(1).receive(N2, commit(1, 3, 1)).run(5);
     assertThat(n1.sentTo(N2, GetPrepares.class))
         .containsExactly(new GetPrepares(1, 2, Long.MAX_VALUE));
   }
 
-  @Test // §4.1 step 6: it is answered at once, for what is durable by then
+  @Test // §4.1 step 6: a heartbeat is answered immediately with the last durable op.
   void theSignOfLifeDoesNotWaitForTheDisk() {
     Fixture n1 = backup(1).receive(N2, prepare(0, 2)).receive(N2, commit(1, 2, 0));
     CommitOk answer = n1.lastTo(N2, CommitOk.class);
@@ -249,7 +249,7 @@ final class NormalOperationTest {
     assertThat(answer.wallNanos()).isEqualTo(n1.now().wallNanos());
   }
 
-  @Test // VRR §4: replicas speak only with others of their view; the earlier one is told
+  @Test // VRR §4: a message from an earlier view is dropped, and its sender gets StartView.
   void whoSpeaksInAnEarlierViewIsToldOfTheLaterOne() {
     Fixture n1 = Fixture.serving(1);
     n1.receive(N2, new Prepare(1, 0, entries(1, 1).get(1)));
@@ -260,7 +260,7 @@ final class NormalOperationTest {
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // VRR §4: who hears of a later view enters it and takes nothing before it has its log
+  @Test // VRR §4: a replica enters a later view, but accepts no ops until it has the view's log.
   void whoHearsALaterViewAsksForItsLog() {
     Fixture n1 = backup(1, 1);
     n1.receive(N3, new Prepare(2, 2, entries(1, 1, 2).get(2))).receive(N3, commit(2, 3, 2));
@@ -271,14 +271,14 @@ final class NormalOperationTest {
     assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.status().commitSlot()).isZero();
     assertThat(n1.sentTo(N3, DoViewChange.class))
-        .as("which its primary answers by StartView")
+        .as("prompts the primary to send StartView")
         .hasSize(1);
     n1.receive(N3, new StartView(2, 2, shape(1, 1, 2), 0)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(2);
   }
 
-  @Test // §4.2 step 4: whoever gives its log to a view that began long ago is told the view's
+  @Test // §4.2 step 4: the primary answers a late DoViewChange with StartView.
   void aLateLogIsAnsweredByTheLogOfTheView() {
     Fixture n1 = Fixture.serving(1, 1);
     n1.receive(N3, new DoViewChange(3, 1, 0, shape(1), 1, List.of()));
@@ -288,31 +288,31 @@ final class NormalOperationTest {
     assertThat(start.log().viewAt(3)).isEqualTo(3);
   }
 
-  @Test // one primary a view: what another says in its place is not believed
+  @Test // Each view has exactly one primary.
   void nobodyElseSpeaksAsThePrimary() {
     Fixture n1 = backup(1);
     assertThatThrownBy(() -> n1.receive(N3, commit(1, 1, 1)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n3 speaks as the primary of another's view");
+        .hasMessageContaining("n3 is not the primary of this view");
   }
 
-  @Test // an op links to the one before it
+  @Test // Each op contains the hash of its predecessor.
   void anOpThatDoesNotContinueTheLogStopsTheBackup() {
     Fixture n1 = backup(1);
     Entry stranger = entries(0, 1).get(1);
     assertThatThrownBy(() -> n1.receive(N2, new Prepare(1, 0, stranger)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("does not continue the log of the view");
+        .hasMessageContaining("does not link to the last entry of the log");
   }
 
-  @Test // §4.1 step 2: only the primary takes requests
+  @Test // §4.1 step 2: only the primary accepts requests.
   void aBackupNamesThePrimary() {
     Fixture n1 = backup(1).propose("a");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
   }
 
-  @Test // so many batches may wait for a quorum of disks
+  @Test
   void whatIsUncommittedHasABound() {
     Pipeline p = Pipeline.defaults();
     VsrConfig two =
@@ -336,7 +336,7 @@ final class NormalOperationTest {
     assertThat(n1.saturated()).isFalse();
   }
 
-  @Test // consensus time needs a majority's clocks, or a timeout's patience
+  @Test // The primary waits for clock samples from a majority, or until a timeout.
   void theFirstOpWaitsForAMajoritysClocks() {
     Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1).propose("early");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.OVERLOADED);
@@ -345,25 +345,25 @@ final class NormalOperationTest {
     assertThat(n1.lastTo(N2, Prepare.class).entry().kind()).isEqualTo(EntryKind.TAKEOVER);
     Fixture patient = Fixture.leading(VsrConfig.defaults(), 0, 1);
     for (int i = 0; i < 7; i++) {
-      patient.acknowledge(N2, 1).run(50); // heard, but without a clock
+      patient.acknowledge(N2, 1).run(50); // PrepareOk carries no clock sample
     }
     assertThat(patient.status().lastSlot()).isEqualTo(2);
     assertThat(patient.status().details().get("clocks")).startsWith("disagree");
   }
 
-  @Test // a primary that hears too few makes room
+  @Test
   void aPrimaryThatHearsNobodyYields() {
     Fixture n1 = Fixture.serving(1).run(50).answer(N2, 2).run(610);
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(n1.status().roleReason()).contains("heard no quorum");
+    assertThat(n1.status().roleReason()).contains("no quorum responded");
     assertThat(n1.sentTo(N2, StartViewChange.class)).contains(new StartViewChange(3, 4, true));
     n1.forget().receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
     assertThat(n1.ignored(N2, PrepareOk.class)).isTrue();
     n1.run(100);
-    assertThat(n1.sentTo(N2, Commit.class)).as("no sign of life any more").isEmpty();
+    assertThat(n1.sentTo(N2, Commit.class)).as("heartbeats have stopped").isEmpty();
   }
 
-  @Test // so does one whose disk does not answer, though the others have everything
+  @Test // The primary steps down even though the backups can commit without its disk.
   void aPrimaryWhoseDiskHangsYields() {
     Fixture n1 = Fixture.serving(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(3L);

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads at the primary and at backups. */
+/** Tests reads on the primary and on backups. */
 public final class ReadTest {
   private static final VsrConfig LEASES =
       VsrConfig.defaults().with(new Safeguards(true, 0.1, Duration.ofMillis(500), 0, 0));
@@ -28,13 +28,13 @@ public final class ReadTest {
     return new Commit(1, 1, 1, 0, round, quorumAgeNanos, echoedRound, 0);
   }
 
-  /** A backup of view 1 that has heard its primary, n2. */
+  /** Returns a backup in view 1 that has received a heartbeat from its primary, n2. */
   private static Fixture backup() {
     Fixture n1 = new Fixture().left(1, 1, 1).start();
     return n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist().forget();
   }
 
-  @Test // after a round that began when the read was there, at the commit of that moment
+  @Test // The primary records the commit-number, then waits for a new heartbeat round.
   void aReadWaitsForARound() {
     Fixture n1 = Fixture.serving(1);
     long read = n1.read();
@@ -46,7 +46,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsEntry(read, 2L);
   }
 
-  @Test // an answer to a sign of life from before the read proves nothing for it
+  @Test // A heartbeat round that started before a read cannot confirm it.
   void anEarlierRoundProvesNothing() {
     Fixture n1 = Fixture.serving(1).run(50);
     Commit before = n1.lastTo(N2, Commit.class);
@@ -57,7 +57,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsEntry(read, 2L);
   }
 
-  @Test // one round at a time; those that come meanwhile share the next
+  @Test // Only one heartbeat round is in flight, and later reads share the next one.
   void roundsAreShared() {
     Fixture n1 = Fixture.serving(1);
     long first = n1.read();
@@ -71,7 +71,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsOnlyKeys(first, second, third);
   }
 
-  @Test // a new primary may not know of what the last one had committed
+  @Test // A new primary may not know which ops its predecessor committed.
   void aNewPrimaryWaitsForWhatItInherited() {
     Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1, 2);
     long read = n1.read();
@@ -79,12 +79,12 @@ public final class ReadTest {
     assertThat(n1.status().commitSlot()).isEqualTo(1);
     assertThat(n1.out().answers).isEmpty();
     n1.forget().acknowledge(N2, 2);
-    assertThat(n1.out().answers).as("a round from now on").isEmpty();
+    assertThat(n1.out().answers).as("needs a new heartbeat round").isEmpty();
     n1.answer(N3, 1);
-    assertThat(n1.out().answers).as("not for its own op, 3").containsEntry(read, 2L);
+    assertThat(n1.out().answers).as("does not wait for op 3").containsEntry(read, 2L);
   }
 
-  @Test // a primary that was replaced refuses what waits
+  @Test
   void theEndOfTheViewRefusesWhatWaits() {
     Fixture n1 = Fixture.serving(1);
     long read = n1.read();
@@ -93,7 +93,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).isEmpty();
   }
 
-  @Test // a backup asks the primary, one question at a time, and takes no stale answer
+  @Test // A backup has one ReadIndex request in flight, and ignores stale replies.
   void aBackupAsksThePrimary() {
     Fixture n1 = backup();
     long first = n1.read();
@@ -108,7 +108,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsEntry(second, 8L);
   }
 
-  @Test // the primary answers a backup after a round, like its own readers
+  @Test // The primary answers a ReadIndex request after a heartbeat round.
   void thePrimaryAnswersABackup() {
     Fixture n1 = Fixture.serving(1).receive(N3, new ReadIndex(3, 77));
     assertThat(n1.sentTo(N3, ReadIndexReply.class)).isEmpty();
@@ -117,7 +117,7 @@ public final class ReadTest {
         .isEqualTo(List.of(new ReadIndexReply(3, 77, 2)));
   }
 
-  @Test // nobody else may be asked
+  @Test // Only the primary can confirm a linearizable read.
   void withoutAPrimaryReadsAreRefused() {
     Fixture n1 = new Fixture().left(1, 1, 1).start();
     long read = n1.read();
@@ -126,28 +126,28 @@ public final class ReadTest {
     assertThat(n1.ignored(N2, ReadIndex.class)).isTrue();
   }
 
-  @Test // leases are off unless configured
+  @Test
   void leaseReadsAreOffByDefault() {
     Fixture n1 = Fixture.serving(1);
     long read = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
-  @Test // within the lease no round is needed; it counts from when the sign of life left
+  @Test // A lease starts when the heartbeat is sent, and serves reads locally.
   void aLeaseServesAtOnceUntilItEnds() {
     Fixture n1 = Fixture.serving(LEASES, 1).run(50);
     n1.pass(20).answer(N2, 2);
-    n1.pass(114); // 134 ms; half of the timeout, less a tenth, is 135
+    n1.pass(114); // 134 ms; the lease lasts half the timeout minus 10%, or 135 ms
     long within = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().answers).containsEntry(within, 2L);
     n1.pass(1);
     long after = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().answers).doesNotContainKey(after);
     n1.answer(N2, 2);
-    assertThat(n1.out().answers).as("served by a round instead").containsKey(after);
+    assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
-  @Test // who yields has no lease any more: others need not miss it before they vote
+  @Test // During a transfer, backups vote without waiting for the lease to expire.
   void aHandoverForfeitsTheLease() {
     Fixture n1 = Fixture.serving(LEASES, 1).run(50).answer(N2, 2);
     n1.transfer(N2);
@@ -156,7 +156,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).doesNotContainKey(read);
   }
 
-  @Test // promises are volatile: who restarts keeps, for one patience, any that it may have made
+  @Test // Lease grants are not persisted, so a restarted backup assumes that it just granted one.
   void aRestartedBackupKeepsItsPromises() {
     Fixture with = new Fixture().config(LEASES).left(1, 1, 1).start().persist();
     with.receive(N3, new StartViewChange(1, 2, false));
@@ -170,21 +170,21 @@ public final class ReadTest {
     assertThat(without.status().epoch()).isEqualTo(2);
   }
 
-  @Test // nor does it help a later view that others are in already to begin before they end
+  @Test // A backup does not enter a peer's later view until the lease has expired.
   public void aBackupKeepsItsPromisesWhoeverIsInALaterView() {
     Fixture n1 = new Fixture().config(LEASES).left(1, 1, 1).start().persist().pass(200);
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
     n1.pass(100).receive(N3, new StartViewChange(2, 3, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
     n1.forget().receive(N2, commit(2, Long.MAX_VALUE, 0)).persist();
-    assertThat(n1.sentTo(N2, CommitOk.class)).as("no new promise").isEmpty();
+    assertThat(n1.sentTo(N2, CommitOk.class)).as("the lease is not renewed").isEmpty();
     n1.run(49);
     assertThat(n1.status().epoch()).isEqualTo(1);
     n1.run(1);
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // a later view that has begun was helped by a quorum, which has waited
+  @Test // If a later view has started, a quorum has already waited for the lease to expire.
   void noPromiseKeepsABackupFromAViewThatHasBegun() {
     Fixture n1 = new Fixture().config(LEASES).left(1, 1, 1).start().persist();
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
@@ -192,7 +192,7 @@ public final class ReadTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // bounded: a backup dates the primary's word by its own echo before
+  @Test // A backup bounds a heartbeat's age by the time of its own previous reply.
   void aBoundedReadIsAsFreshAsTheLastEcho() {
     Fixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);
     n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).pass(5);
@@ -202,13 +202,13 @@ public final class ReadTest {
     assertThat(n1.out().rejectedReads.get(stale).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
-  @Test // bounded: the primary's word holds from the last round that a quorum confirmed
+  @Test // The primary measures staleness from the last round that a quorum confirmed.
   void aBoundedReadAtThePrimaryNeedsARecentRound() {
     Fixture n1 = Fixture.serving(1).run(50).answer(N3, 2).pass(40);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(40)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(39)));
     assertThat(n1.out().answers).containsOnlyKeys(fresh);
     n1.answer(N3, 2);
-    assertThat(n1.out().answers).as("asks the group instead").containsKey(stale);
+    assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(stale);
   }
 }

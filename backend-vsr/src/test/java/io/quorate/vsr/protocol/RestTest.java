@@ -15,13 +15,13 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Groups that have nothing to do hear their primary rarely, and are none the worse for it. */
+/** Tests that an idle group sends fewer heartbeats and still detects failures. */
 final class RestTest {
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final VsrConfig RESTING =
       VsrConfig.defaults().with(VsrConfig.defaults().timing().withRest(PAUSE));
 
-  /** One sign of life, answered by these. */
+  /** Triggers one heartbeat and delivers replies from the given backups. */
   private static Commit beat(Fixture primary, NodeId... answering) {
     primary.forget().tick();
     Commit beat = primary.lastTo(N2, Commit.class);
@@ -38,7 +38,7 @@ final class RestTest {
         return primary;
       }
     }
-    throw new AssertionError("it does not rest");
+    throw new AssertionError("the group did not become idle");
   }
 
   @Test
@@ -62,7 +62,7 @@ final class RestTest {
   @Test
   void aQuorumThatFellSilentInAPauseIsMissedSoonAfterIt() {
     Fixture primary = resting(N2, N3);
-    beat(primary); // unanswered, which nobody can know before the pause is over
+    beat(primary); // the missing replies are noticed only after the pause
     assertThat(beat(primary).pauseNanos()).isZero();
     assertThat(primary.status().role()).isEqualTo(Role.LEADER);
     for (int i = 0; i < 20; i++) {

@@ -29,13 +29,15 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Restarts, in place of the recovery without a disk of VRR §4.3. */
+/** Tests restarts from disk, which replace the diskless recovery of VRR §4.3. */
 public final class RestartTest {
   private static Commit commit(long view, long op, long commit) {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  /** A replica that may have lost ops, after the first word of its primary, n2. */
+  /**
+   * Returns a replica that may have lost ops and has received one heartbeat from its primary, n2.
+   */
   private static Fixture uncertain() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start().persist();
     return n1.receive(N2, commit(1, 3, 0)).persist();
@@ -45,18 +47,18 @@ public final class RestartTest {
     return n1.lastTo(N2, RequestStartView.class).nonce();
   }
 
-  @Test // a certain end, and the log of the view: it goes on as a backup
+  @Test // A backup with an intact log of the current view resumes normal operation.
   void aBackupGoesOn() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).start();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.status().leader()).isNull();
-    assertThat(n1.status().commitSlot()).as("not kept on disk").isZero();
+    assertThat(n1.status().commitSlot()).as("the commit-number is not restored").isZero();
     n1.receive(N2, commit(1, 2, 2));
     assertThat(n1.lastTo(N2, CommitOk.class).op()).isEqualTo(2);
     assertThat(n1.out().commits).containsExactly(2L);
   }
 
-  @Test // a view whose log is not here: it offers its own again
+  @Test // A replica that restarts during a view change resends DoViewChange.
   void aViewChangeGoesOn() {
     Fixture n1 = new Fixture().left(2, 1, 1, 1).start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
@@ -65,7 +67,7 @@ public final class RestartTest {
         .containsExactly(new DoViewChange(2, 1, 0, shape(1, 1), 2, List.of()));
   }
 
-  @Test // a primary's view is over for it, but its log is of that view
+  @Test // A restarted primary gives up its view, but reports it as the last normal view.
   void aPrimaryOffersTheLogOfItsViewToTheNext() {
     Fixture n1 = new Fixture().left(3, 3, 3, 3).start();
     n1.receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
@@ -77,7 +79,7 @@ public final class RestartTest {
         .containsExactly(new DoViewChange(4, 3, 0, shape(3, 3), 2, List.of()));
   }
 
-  @Test // what is uncertain stays so until it is mended, however often it restarts
+  @Test
   void uncertaintySurvivesARestart() {
     Fixture n1 = uncertain().crashAndStart();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
@@ -85,20 +87,20 @@ public final class RestartTest {
     assertThat(n1.out().sent).isEmpty();
   }
 
-  @Test // its nonce is of this start: an answer to an earlier one does not count
+  @Test // Each start uses a new nonce, so responses from before a restart are ignored.
   void anAnswerToAnEarlierStartDoesNotCount() {
     Fixture n1 = uncertain();
     n1.receive(N2, new StartView(1, 2, shape(1, 1, 1), 0)).persist();
     n1.receive(N2, new StartView(1, 2, shape(1, 1, 1), nonce(n1) + 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     n1.receive(N2, new Prepares(1, entries(1, 1, 1).subList(2, 3))).persist();
-    assertThat(n1.status().lastSlot()).as("follows nobody").isEqualTo(2);
+    assertThat(n1.status().lastSlot()).as("no ops are appended").isEqualTo(2);
     n1.receive(N2, new StartView(1, 2, shape(1, 1), nonce(n1))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
-  @Test // while it follows to be mended it takes ops, and says nothing
+  @Test // A recovering replica appends ops, but does not acknowledge them.
   void whoIsBeingMendedAcknowledgesNothing() {
     Fixture n1 = uncertain();
     n1.receive(N2, new StartView(1, 0, shape(1, 1, 1, 1), nonce(n1))).persist().forget();
@@ -112,7 +114,7 @@ public final class RestartTest {
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // the goal that one primary set is not that of the next
+  @Test // A recovery target from an earlier primary is invalid in the next view.
   void aLaterViewStartsTheMendingAnew() {
     Fixture n1 = uncertain();
     long nonce = nonce(n1);
@@ -124,7 +126,7 @@ public final class RestartTest {
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
   }
 
-  @Test // a view that only it remembers: the primary of the one before must hear of it
+  @Test // If only the recovering replica knows of a view, it must notify the previous primary.
   void aViewThatOthersDoNotKnowIsTold() {
     Fixture n1 = new Fixture().left(2, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, commit(1, 1, 0)).receive(N2, commit(1, 1, 0)).persist();
@@ -134,7 +136,7 @@ public final class RestartTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(2);
   }
 
-  @Test // the primary's side: what the asker had acknowledged no longer counts
+  @Test // A recovering backup's earlier acknowledgements no longer count.
   void thePrimaryForgetsWhatWasAcknowledged() {
     Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 77)).persist();
@@ -146,7 +148,7 @@ public final class RestartTest {
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
-  @Test // who only asks for the log of the view has lost nothing
+  @Test // A RequestStartView without a nonce does not indicate data loss.
   void whoIsCertainKeepsWhatItAcknowledged() {
     Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 0)).persist();
@@ -154,14 +156,14 @@ public final class RestartTest {
     assertThat(n1.lastTo(N2, StartView.class).nonce()).isZero();
   }
 
-  @Test // it knows no primary, and serves nobody
+  @Test
   void whoIsUncertainServesNoReads() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start().persist();
     long read = n1.read();
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
   }
 
-  @Test // what a snapshot holds is not all that the primary's log had when it answered
+  @Test // A snapshot may end before the last op that the primary reported.
   void aSnapshotAloneDoesNotMend() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Entry fourth = entries(1, 1, 1, 1).get(3);
@@ -172,14 +174,14 @@ public final class RestartTest {
     n1.receive(N2, new StateChunk(1, ref, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.status().firstSlot()).isEqualTo(4);
-    assertThat(n1.status().role()).as("op 4 may have been its own").isEqualTo(Role.RECOVERING);
+    assertThat(n1.status().role()).as("it may have acknowledged op 4").isEqualTo(Role.RECOVERING);
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
     n1.receive(N2, new Prepares(1, List.of(fourth))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(4);
   }
 
-  @Test // a snapshot that was on its way before the restart is no answer of the primary
+  @Test // A snapshot sent before the restart is not a response to the recovery request.
   public void aSnapshotIsNoAnswer() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Fixture n1 = uncertain().receive(N2, new StateChunk(1, ref, 0, new byte[4]));

@@ -30,12 +30,12 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Ops and snapshots for whoever lacks them (VRR §5.2), and the cut behind checkpoints (§5.1). */
+/** Tests state transfer (VRR §5.2) and log compaction at checkpoints (§5.1). */
 public final class StateTransferTest {
   private static final VsrConfig SMALL = VsrConfig.defaults().with(new Snapshots(4, 0));
   private static final Entry FOURTH = entries(1, 1, 1, 2).get(3);
 
-  /** The log 1, 1, 1, 2, of which the first three ops are only in a snapshot. */
+  /** A log with ops of views 1, 1, 1 and 2, whose first three ops are compacted. */
   private static final LogShape BEHIND =
       new LogShape(3, 1, List.of(new LogShape.Run(4, 2)), 4, FOURTH.hash());
 
@@ -55,20 +55,20 @@ public final class StateTransferTest {
     return new Commit(view, op, commit, checkpoint, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  /** Primary of view 3, whose log begins behind op 3. */
+  /** Returns the primary of view 3, whose log starts after op 3. */
   private static Fixture primaryBehind(SnapshotRef ref) {
     Fixture n1 = new Fixture().config(SMALL).leftBehind(ref, 3, 2, FOURTH).start();
     return n1.receive(N2, new DoViewChange(3, 2, 3, BEHIND, 4, List.of())).persist();
   }
 
-  /** A backup of view 1 that was told the log of view 2, and lacks its beginning. */
+  /** Returns a backup that has received StartView for view 2, but lacks its compacted ops. */
   private static Fixture backupWithoutTheBeginning() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 2, 1, 0)).persist().forget();
     return n1.receive(N3, new StartView(2, 3, BEHIND, 0)).persist();
   }
 
-  @Test // from memory, as much as one answer holds, and no more than was asked for
+  @Test // A reply is limited by the message size and the requested range.
   void opsAreGivenFromMemory() {
     Fixture n1 = Fixture.serving(1, 1, 1);
     n1.receive(N3, new GetPrepares(3, 2, Long.MAX_VALUE)).receive(N3, new GetPrepares(3, 1, 2));
@@ -81,10 +81,10 @@ public final class StateTransferTest {
         .extracting(Entry::hash)
         .containsExactly(entries(1, 1).get(1).hash());
     small.forget().receive(N3, new GetPrepares(3, 5, Long.MAX_VALUE));
-    assertThat(small.out().sent).as("nothing is there").isEmpty();
+    assertThat(small.out().sent).as("the range is past the last op").isEmpty();
   }
 
-  @Test // from the disk, once for one asker
+  @Test // At most one disk read per peer is in progress.
   void opsAreGivenFromTheDisk() {
     Fixture n1 = Fixture.serving(pipeline(1 << 20, 1), 1, 1, 1);
     GetPrepares question = new GetPrepares(3, 1, 2);
@@ -98,7 +98,7 @@ public final class StateTransferTest {
     assertThat(n1.out().loads).hasSize(2);
   }
 
-  @Test // a backup that has answers, so goes on asking until it has everything
+  @Test
   void aBackupAsksOnUntilItHasAll() {
     Fixture n1 = new Fixture().left(1, 1, 1).start();
     n1.receive(N2, commit(1, 4, 0, 0)).run(5);
@@ -109,17 +109,17 @@ public final class StateTransferTest {
     n1.persist();
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(3);
     n1.run(60);
-    assertThat(n1.sentTo(N2, GetPrepares.class)).as("lost, so repeated").hasSize(3);
+    assertThat(n1.sentTo(N2, GetPrepares.class)).as("the unanswered request is retried").hasSize(3);
   }
 
-  @Test // a slow backup holds no memory of the primary, and takes what it can
+  @Test // A slow backup fetches ops at its own pace, so the primary does not queue them.
   void aBackupThatIsFarBehindIsSentOnlyWhatItAsksFor() {
     Pipeline narrow = new Pipeline(1 << 20, 1 << 20, 32, 100, 1 << 20);
     Fixture n1 = Fixture.serving(VsrConfig.defaults().with(narrow)).acknowledge(N3, 1);
     for (long op = 2; op <= 9; op++) {
       n1.propose("x").acknowledge(N2, op).persist();
     }
-    assertThat(n1.sentTo(N2, Prepare.class)).as("the others do not wait for it").hasSize(8);
+    assertThat(n1.sentTo(N2, Prepare.class)).as("n2 is not delayed by n3").hasSize(8);
     int unasked = n1.sentTo(N3, Prepare.class).size();
     assertThat(unasked).isBetween(1, 3);
     assertThat(n1.status().commitSlot()).isEqualTo(9);
@@ -128,16 +128,16 @@ public final class StateTransferTest {
     n1.acknowledge(N3, next - 1).receive(N3, new GetPrepares(3, next, Long.MAX_VALUE));
     assertThat(n1.lastTo(N3, Prepares.class).entries()).hasSize(8 - unasked);
     n1.propose("y");
-    assertThat(n1.lastTo(N3, Prepare.class).entry().slot()).as("it keeps up again").isEqualTo(10);
+    assertThat(n1.lastTo(N3, Prepare.class).entry().slot()).as("n3 has caught up").isEqualTo(10);
   }
 
-  @Test // or a slow line is filled with the same answers
+  @Test // Without backoff, duplicate replies would saturate a slow link.
   void aQuestionIsRepeatedNoSoonerThanAnswersTake() {
     Fixture n1 = new Fixture().left(1, 1, 1).start();
     for (int beat = 0; beat < 10; beat++) {
       n1.receive(N2, commit(1, 4, 0, 0)).run(50);
     }
-    assertThat(n1.sentTo(N2, GetPrepares.class)).as("in 500 ms").hasSizeBetween(2, 5);
+    assertThat(n1.sentTo(N2, GetPrepares.class)).as("requests in 500 ms").hasSizeBetween(2, 5);
     n1.forget().receive(N2, new Prepares(1, entries(1, 1).subList(1, 2)));
     for (int beat = 0; beat < 10; beat++) {
       n1.receive(N2, commit(1, 4, 0, 0)).run(50);
@@ -146,7 +146,7 @@ public final class StateTransferTest {
         .containsExactly(new GetPrepares(1, 3, Long.MAX_VALUE));
   }
 
-  @Test // what only a snapshot has is sent as one, a chunk at a time
+  @Test // A request for compacted ops is answered with a snapshot, one chunk at a time.
   void aSnapshotIsSentInChunks() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
@@ -160,7 +160,7 @@ public final class StateTransferTest {
     assertThat(n1.ignored(N3, StateAck.class)).isTrue();
   }
 
-  @Test // a chunk is sent again if it was not acknowledged, and none to whom it helped
+  @Test // An unacknowledged chunk is resent until the backup reports the snapshot.
   void aTransferIsRepeatedUntilItHasHelped() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
@@ -174,7 +174,7 @@ public final class StateTransferTest {
     assertThat(n1.sentTo(N3, StateChunk.class)).isEmpty();
   }
 
-  @Test // who asks for a damaged op has acknowledged later ones long ago
+  @Test // A backup that requests a corrupt op may already have acknowledged later ops.
   void aTransferGoesOnUntilTheCheckpointCoversWhatWasLacking() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, 1));
@@ -183,7 +183,7 @@ public final class StateTransferTest {
     assertThat(n1.sentTo(N3, StateChunk.class)).hasSize(1);
   }
 
-  @Test // until the state is here the old log stays, and acknowledges nothing in the new view
+  @Test // Until the snapshot arrives, the backup keeps its old log and acknowledges nothing.
   void whoAwaitsAStateKeepsItsLogAndIsSilent() {
     Fixture n1 = backupWithoutTheBeginning();
     assertThat(n1.status().phase()).isEqualTo("state-transfer");
@@ -195,14 +195,14 @@ public final class StateTransferTest {
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 
-  @Test // and it offers the old log to the next view
+  @Test
   void whoAwaitsAStateOffersItsOldLog() {
     Fixture n1 = backupWithoutTheBeginning().receive(N2, commit(4, 4, 4, 3)).persist();
     assertThat(n1.lastTo(N2, DoViewChange.class))
         .isEqualTo(new DoViewChange(4, 1, 1, shape(1, 1), 2, List.of()));
   }
 
-  @Test // chunks are written in order; the sender is told where to go on
+  @Test // Chunks are written in order, and each reply carries the next offset.
   void chunksAreTakenInOrder() {
     SnapshotRef ref = snapshotOf(8, 1, 1, 1);
     Fixture n1 = backupWithoutTheBeginning();
@@ -213,10 +213,10 @@ public final class StateTransferTest {
     n1.step(new Event.SnapshotReceived(ref, 4, false));
     assertThat(n1.lastTo(N3, StateAck.class)).isEqualTo(new StateAck(2, ref.id(), 4));
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4]));
-    assertThat(n1.out().chunkWrites).as("a repeated one").hasSize(1);
+    assertThat(n1.out().chunkWrites).as("a duplicate chunk is ignored").hasSize(1);
   }
 
-  @Test // the log begins behind it, in one write with the last normal view; then it follows
+  @Test // One write updates both the log base and the last normal view.
   void theStateTakesThePlaceOfTheLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Fixture n1 = backupWithoutTheBeginning();
@@ -235,7 +235,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(4);
   }
 
-  @Test // a snapshot that the log continues cuts it, and nothing else
+  @Test // Ops after a matching snapshot are kept.
   void aStateWithinTheLogOnlyCutsIt() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
     Fixture n1 = new Fixture().left(1, 1, 1, 1, 1).start().receive(N2, commit(1, 3, 0, 0));
@@ -247,7 +247,7 @@ public final class StateTransferTest {
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
-  @Test // what is known is not written again; its sender hears so
+  @Test // A snapshot of already committed ops is acknowledged without being stored.
   void aStateThatIsNoNewsEndsTheTransfer() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).start().receive(N2, commit(1, 2, 2, 0));
     n1.forget().receive(N2, new StateChunk(1, snapshotOf(4, 1, 1), 0, new byte[4])).persist();
@@ -256,7 +256,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(2);
   }
 
-  @Test // §5.1: a state that arrives when the view is over is not taken for the next one's
+  @Test // §5.1: a snapshot that completes after its view has ended is not installed.
   void aStateThatComesTooLateIsNotTaken() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Fixture n1 = backupWithoutTheBeginning();
@@ -266,20 +266,20 @@ public final class StateTransferTest {
     assertThat(n1.status().firstSlot()).isEqualTo(1);
   }
 
-  @Test // §5.1: the log is cut no further than the snapshots of a quorum, its own among them
+  @Test // §5.1: compaction requires both a local snapshot and snapshots on a quorum.
   void aPrimaryCutsBehindTheCheckpointOfAQuorum() {
     Fixture n1 = Fixture.serving(SMALL, 1, 1);
     n1.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshotOf(4, 1, 1)));
     n1.run(50).acknowledge(N3, 3);
-    assertThat(n1.status().firstSlot()).as("one snapshot of three").isEqualTo(1);
+    assertThat(n1.status().firstSlot()).as("only one of three has a snapshot").isEqualTo(1);
     n1.acknowledge(N3, 3, 1).run(50).acknowledge(N2, 3);
     assertThat(n1.status().firstSlot()).isEqualTo(2);
     n1.acknowledge(N3, 3, 3).run(50);
-    assertThat(n1.status().firstSlot()).as("no further than its own").isEqualTo(3);
+    assertThat(n1.status().firstSlot()).as("limited by the local snapshot").isEqualTo(3);
     assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
-  @Test // §5.1: what two others have in snapshots, and this one has not, is not cut here
+  @Test // §5.1: snapshots on peers alone do not allow compaction.
   void withoutASnapshotNothingIsCut() {
     Fixture n1 = Fixture.serving(SMALL, 1, 1).acknowledge(N2, 3, 2).acknowledge(N3, 3, 2);
     n1.run(100);
@@ -287,7 +287,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
-  @Test // §5.1: a backup hears from the primary how far a quorum's snapshots reach
+  @Test // §5.1: a backup learns the quorum's checkpoint from the primary.
   void aBackupCutsByThePrimarysWord() {
     Fixture n1 = new Fixture().config(SMALL).left(1, 1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 3, 3, 0)).step(new Event.Applied(3));
@@ -298,7 +298,7 @@ public final class StateTransferTest {
     assertThat(n1.out().writes.getLast().base()).isEqualTo(snapshotOf(4, 1, 1).base());
   }
 
-  @Test // some log is kept for those that lag a little
+  @Test // Extra ops are retained for backups that lag slightly.
   void aLittleMoreIsKept() {
     VsrConfig keepsOne = VsrConfig.defaults().with(new Snapshots(4, 1));
     Fixture n1 = new Fixture().config(keepsOne).left(1, 1, 1, 1, 1).start();
@@ -307,14 +307,14 @@ public final class StateTransferTest {
     assertThat(n1.status().firstSlot()).isEqualTo(3);
   }
 
-  @Test // else a backup whose transfer takes long gets one snapshot after the other
+  @Test // Without these ops, a backup with a slow transfer would need one snapshot after another.
   public void theLogBehindASentSnapshotIsKept() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
     n1.acknowledge(N2, 4, 4).step(new Event.Applied(4));
     n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 2)));
     n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 3)).run(50);
-    assertThat(n1.status().firstSlot()).as("what n3 needs next").isEqualTo(4);
+    assertThat(n1.status().firstSlot()).as("first retained slot").isEqualTo(4);
     n1.acknowledge(N3, 4, 3).run(50);
     assertThat(n1.status().firstSlot()).isEqualTo(5);
   }

@@ -22,7 +22,7 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** From one view to the next (VRR §4.2), and restarts. */
+/** Tests view changes (VRR §4.2) and restarts. */
 final class ViewChangeTest {
   private static Commit commit(long view, long op, long commit) {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
@@ -32,13 +32,13 @@ final class ViewChangeTest {
     return new DoViewChange(view, normal, commit, log, log.op(), List.of());
   }
 
-  /** A backup of view 1, whose primary is n2. */
+  /** Returns a backup in view 1, whose primary is n2. */
   private static Fixture backup(long... viewsOfOrigin) {
     Fixture n1 = new Fixture().left(1, 1, viewsOfOrigin).start();
     return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist();
   }
 
-  @Test // step 1: a vote changes nothing at the voter, and is repeated
+  @Test // Step 1: a vote is resent, but does not change the voter's view or disk.
   void aVoteInflatesNothing() {
     Fixture n1 = backup(1, 1);
     n1.taken(StartViewChange.class);
@@ -50,7 +50,7 @@ final class ViewChangeTest {
     assertThat(n1.out().writes).isEmpty();
   }
 
-  @Test // step 1: a voter who hears the primary again takes the vote back
+  @Test // Step 1: a backup withdraws its vote when heartbeats resume.
   void aVoteIsWithdrawnWhenThePrimaryIsHeard() {
     Fixture n1 = backup(1);
     n1.run(310).receive(N2, commit(1, 1, 0));
@@ -60,18 +60,18 @@ final class ViewChangeTest {
     assertThat(n1.taken(StartViewChange.class)).isEmpty();
   }
 
-  @Test // step 1: nobody votes while it hears the primary, unless that primary yields
+  @Test // Step 1: a backup with an active primary votes only if that primary is stepping down.
   void votesOnlyForWhoeverMissesThePrimaryOrIsIt() {
     Fixture n1 = backup(1);
     n1.receive(N3, new StartViewChange(1, 2, false)).persist();
     assertThat(n1.status().epoch()).isEqualTo(1);
     n1.receive(N2, new StartViewChange(1, 2, false)).persist();
-    assertThat(n1.status().epoch()).as("a late vote of who is primary by now").isEqualTo(1);
+    assertThat(n1.status().epoch()).as("a stale vote from the current primary").isEqualTo(1);
     n1.receive(N2, new StartViewChange(1, 2, true)).persist();
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // step 2: the log is offered once the view is durable
+  @Test // Step 2: DoViewChange is sent only after the view is durable.
   void theViewIsDurableBeforeTheLogIsOffered() {
     Fixture n1 = backup(1, 1);
     n1.run(310).receive(N3, new StartViewChange(1, 2, false));
@@ -81,7 +81,7 @@ final class ViewChangeTest {
     assertThat(n1.taken(DoViewChange.class)).containsExactly(change(2, 1, 0, shape(1, 1)));
   }
 
-  @Test // two timeouts apart: the second finds the first one's vote, or its repetition
+  @Test // If two backups time out at different times, the first one's resent vote forms a quorum.
   void twoTimeoutsApartMeet() {
     Fixture n1 = backup(1);
     n1.pass(140).receive(N3, new StartViewChange(1, 2, false));
@@ -90,8 +90,7 @@ final class ViewChangeTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // step 3: the log of the latest view, not the longest, and with every body, before
-  // StartView
+  @Test // Step 3: the primary selects the log by view, and fetches all its ops before StartView.
   void aNewPrimaryCompletesTheChosenLogFirst() {
     Fixture n1 = new Fixture().left(3, 1, 1, 1, 1).start();
     n1.persist();
@@ -100,7 +99,7 @@ final class ViewChangeTest {
     assertThat(n1.taken(StartView.class)).isEmpty();
     n1.step(io.quorate.core.protocol.Event.Tick.INSTANCE);
     n1.receive(N2, new Prepares(3, entries(1, 2).subList(1, 2)));
-    assertThat(n1.taken(StartView.class)).as("not before it is durable").isEmpty();
+    assertThat(n1.taken(StartView.class)).as("the log is not durable yet").isEmpty();
     n1.persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
     assertThat(n1.taken(StartView.class))
@@ -108,7 +107,7 @@ final class ViewChangeTest {
         .hasSize(2);
   }
 
-  @Test // step 3: what is missing is asked for
+  @Test // Step 3: the new primary requests the ops that it lacks.
   void whatIsMissingIsAskedOfWhoHasIt() {
     Fixture n1 = new Fixture().left(3, 1, 1).start();
     n1.persist();
@@ -119,7 +118,7 @@ final class ViewChangeTest {
         .isNotEmpty();
   }
 
-  @Test // step 5: a backup installs the log in one write and acknowledges what it has of it
+  @Test // Step 5: a backup installs the log in one write and acknowledges the matching prefix.
   void aBackupInstallsTheLogAndKeepsWhatMatches() {
     Fixture n1 = backup(1, 1, 1, 1);
     n1.receive(N3, new StartView(2, 1, shape(1, 1, 2, 2), 0));
@@ -137,7 +136,7 @@ final class ViewChangeTest {
         .containsExactly(new PrepareOk(2, 4, entries(1, 1, 2, 2).get(3).hash(), 0));
   }
 
-  @Test // after a crash the log of the view is still known by name
+  @Test // After a crash, the replica still knows which ops of the view's log it lacks.
   void theTargetSurvivesACrash() {
     Fixture n1 = backup(1, 1, 1, 1);
     n1.receive(N3, new StartView(2, 1, shape(1, 1, 2, 2), 0)).persist();
@@ -150,7 +149,7 @@ final class ViewChangeTest {
     assertThat(offered.log()).isEqualTo(shape(1, 1, 2, 2));
   }
 
-  @Test // nothing of an earlier view is acknowledged
+  @Test
   void anEarlierViewIsNotAcknowledged() {
     Fixture n1 = backup(1);
     n1.receive(N3, commit(2, 1, 0)).persist();
@@ -160,21 +159,21 @@ final class ViewChangeTest {
     assertThat(n1.status().lastSlot()).isEqualTo(1);
   }
 
-  @Test // a primary does not go on after a restart; it yields
+  @Test
   void aRestartedPrimaryYields() {
     Fixture n1 = new Fixture().left(3, 3, 3, 3).start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.taken(StartViewChange.class)).contains(new StartViewChange(3, 4, true));
   }
 
-  @Test // not even one that finds nothing on its disk
+  @Test // An empty disk does not prove that the replica has never been primary.
   void nobodyLeadsViewZero() {
     Fixture n1 = new Fixture().start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.taken(StartViewChange.class)).contains(new StartViewChange(0, 1, true));
   }
 
-  @Test // a replica that may have lost ops neither votes, nor offers its log, nor acknowledges
+  @Test // A replica that may have lost ops does not vote, report its log or acknowledge ops.
   void anUncertainHeadIsMute() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start();
     n1.persist().run(1_000);
@@ -187,7 +186,7 @@ final class ViewChangeTest {
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
   }
 
-  @Test // it counts again once it durably has what the primary had when it answered
+  @Test // Recovery ends once the log is durable up to the last op that the primary reported.
   void anUncertainHeadIsMendedByThePrimary() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start();
     n1.persist().receive(N2, commit(1, 3, 0)).persist();
@@ -204,7 +203,7 @@ final class ViewChangeTest {
     assertThat(n1.taken(PrepareOk.class)).extracting(PrepareOk::op).contains(3L);
   }
 
-  @Test // a damaged op is named, never denied, and mended from whoever has it
+  @Test // A corrupt op is reported as faulty instead of nacked, and is repaired from any peer.
   void aDamagedOpIsNamedAndMended() {
     Fixture n1 = new Fixture().left(1, 1, 1, 1, 1);
     n1.disk().corrupt(2, 110);

@@ -31,16 +31,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Checkpoints (VRR §5.1): at the same ops everywhere, of the same state. */
+/** Tests that all replicas take checkpoints at the same ops and with the same state (VRR §5.1). */
 public final class CheckpointStoriesTest {
-  /** So many bytes of log between checkpoints that a few dozen ops bring one. */
+  /** Limits that trigger a checkpoint every few dozen ops. */
   static final RuntimeLimits OFTEN = DamagedLogStories.limits(3_000, 2, 1_000);
 
   private static TreeSet<Long> checkpoints(SimNode node) {
     return new TreeSet<>(node.disk().snapshotSlots());
   }
 
-  @Test // whoever restarted, lagged, or was sent one: nobody takes one where others do not
+  @Test // This includes replicas that restarted, lagged or received a snapshot.
   public void allReplicasTakeThemAtTheSameOps() {
     Scenario s = Scenario.of(VsrWorlds.with(VsrConfig.defaults())).limits(OFTEN).seed(5).start();
     List<TreeSet<Long>> seen = new ArrayList<>();
@@ -52,7 +52,7 @@ public final class CheckpointStoriesTest {
       } else {
         s.isolate(other);
       }
-      s.until(() -> s.cluster().leader() != null, SOON, "a primary");
+      s.until(() -> s.cluster().leader() != null, SOON, "a primary is elected");
       s.puts(1, 12, 0);
       s.heal();
       s.restart(other);
@@ -67,12 +67,12 @@ public final class CheckpointStoriesTest {
     assertThat(s.count("apply.checkpoint logged")).isGreaterThanOrEqualTo(6);
     TreeSet<Long> all = new TreeSet<>();
     seen.forEach(all::addAll);
-    // Whoever lagged or still wrote one leaves some out, but each is one that the log asked for.
+    // A lagging or busy replica may skip a checkpoint, but never takes an extra one.
     assertThat(all).hasSizeLessThanOrEqualTo((int) s.count("apply.checkpoint logged"));
     seen.forEach(each -> assertThat(each).hasSizeGreaterThanOrEqualTo(4));
   }
 
-  /** Counts commands; one copy counts one of them twice, and nobody sees it in any answer. */
+  /** A counter that can count one command twice without changing any command's result. */
   private static final class Count implements StateMachine {
     private final long twice;
     private long value;
@@ -99,7 +99,10 @@ public final class CheckpointStoriesTest {
       return state;
     }
 
-    /** All alike: the simulator compares snapshots itself, and the replicas are to find it out. */
+    /**
+     * Returns a constant snapshot, so that the replicas detect the divergence before the simulator
+     * does.
+     */
     @Override
     public SnapshotSource capture() {
       return out -> out.write(new byte[Long.BYTES]);

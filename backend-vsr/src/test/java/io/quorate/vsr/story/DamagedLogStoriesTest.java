@@ -22,10 +22,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Ops rot on the disks of replicas; whoever has them whole gives them back. */
+/** Tests that corrupt ops are repaired from intact copies on peers. */
 public final class DamagedLogStoriesTest {
 
-  @Test // what is damaged on a backup is fetched, and applied only then
+  @Test // A backup fetches corrupt ops from peers before it applies them.
   public void aBackupIsMended() {
     Turns t = Turns.start(3, 11);
     Scenario s = t.scenario();
@@ -44,7 +44,7 @@ public final class DamagedLogStoriesTest {
         () -> VsrWorlds.with(VsrConfig.defaults()));
   }
 
-  @Test // whoever is next mends its log before it leads
+  @Test // The next primary repairs its log before it starts the view.
   public void theNextPrimaryIsMended() {
     Turns t = Turns.start(3, 11);
     Scenario s = t.scenario();
@@ -73,7 +73,7 @@ public final class DamagedLogStoriesTest {
     return false;
   }
 
-  @Test // what a new primary has not applied is damaged, and others keep only its outcome
+  @Test // An unapplied op is corrupt on the new primary, and the peers have compacted it.
   public void aPrimaryWhoseDamagedOpIsInSnapshotsOnlyYieldsAndIsSentOne() {
     VsrConfig eager = VsrConfig.defaults().with(new VsrConfig.Snapshots(1 << 20, 0));
     Scenario s =
@@ -90,7 +90,7 @@ public final class DamagedLogStoriesTest {
       s.until(
           () -> last.isDone() || hasCheckpoint(next.disk().entry(next.disk().lastSlot())),
           SOON,
-          "an op more");
+          "the next op is written");
     } while (!hasCheckpoint(next.disk().entry(next.disk().lastSlot())));
     s.crash(next);
     long op = next.disk().lastSlot();
@@ -98,7 +98,7 @@ public final class DamagedLogStoriesTest {
     s.until(
         () -> old.disk().base().slot() >= op && third.disk().base().slot() >= op,
         SOON,
-        "the others keep a snapshot in the place of the ops");
+        "the peers have compacted the ops");
     rot(next, op - 1);
     s.crash(old);
     s.restart(next);
@@ -106,13 +106,13 @@ public final class DamagedLogStoriesTest {
     assertThat(s.leader()).isEqualTo(next);
     t.untilAnotherLeads(old, next);
     assertThat(s.count("note.vsr §4.1 resigns")).isPositive();
-    s.until(() -> next.disk().damaged().isEmpty(), SOON, "it was sent a snapshot");
+    s.until(() -> next.disk().damaged().isEmpty(), SOON, "a snapshot replaces the corrupt op");
     s.restart(old);
     checkRepaired(s);
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // each has lost something else, all of them restart at once
+  @Test // Each replica has different corrupt entries, and all restart at once.
   public void allAreDamagedInDifferentPlaces() {
     Turns t = Turns.start(3, 11);
     Scenario s = t.scenario();
@@ -130,7 +130,7 @@ public final class DamagedLogStoriesTest {
     checkRepaired(s);
   }
 
-  @Test // two of three copies are damaged: no nack quorum, so wait and never lie
+  @Test // With two corrupt copies there is no nack quorum, so the view change must wait.
   public void twoCorruptCopiesOfACommittedOpWaitAndNeverLie() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -149,13 +149,13 @@ public final class DamagedLogStoriesTest {
     Pending read = s.client(2).get(1);
     s.run(Duration.ofSeconds(10));
     assertThat(s.count("note.vsr §4.2 wait")).isPositive();
-    assertThat(s.cluster().leader()).as("rather nobody than one without the op").isNull();
+    assertThat(s.cluster().leader()).as("no view may start without the op").isNull();
     assertThat(read.succeeded()).isFalse();
     assertThat(t.primary(0).disk().lastSlot()).isEqualTo(op);
     assertThat(t.primary(2).disk().lastSlot()).isEqualTo(op);
   }
 
-  @Test // nobody else has it, and a nack quorum says so: it was never committed
+  @Test // A nack quorum proves that the op was never committed.
   public void anOpThatWasNeverCommittedIsGivenUp() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -169,7 +169,7 @@ public final class DamagedLogStoriesTest {
     t.join();
     s.cluster().nodes().forEach(s::restart);
     t.untilAnotherLeads();
-    s.until(lost.get(0)::isDone, Duration.ofSeconds(20), "the client learns what became of it");
+    s.until(lost.get(0)::isDone, Duration.ofSeconds(20), "the client learns the outcome");
     checkRepaired(s);
   }
 }

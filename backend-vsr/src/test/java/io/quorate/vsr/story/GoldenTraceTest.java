@@ -6,7 +6,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.contract.GoldenTrace;
 import io.quorate.vsr.world.VsrWorlds;
 
-/** The protocol in its own words. */
+/** Compares the protocol's traces with golden files. */
 final class GoldenTraceTest implements GoldenTrace {
   @Override
   public SimBackend backend() {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** One replica loses its disk while others have not heard that the voters have changed. */
+/** Tests disk loss while some replicas have not yet learned of a reconfiguration. */
 public final class LostDiskAndMembersTest {
   private final Turns turns = Turns.start(3, 7);
   private final Scenario s = turns.scenario();
@@ -94,7 +94,7 @@ public final class LostDiskAndMembersTest {
   private SimNode proposeReplacement() {
     s.happens("replace " + leaves.id() + " n4");
     SimNode joins = s.cluster().node(NodeId.of("n4"));
-    s.until(() -> s.count("members.other voters proposed") > 0, SOON, "n4 is to vote");
+    s.until(() -> s.count("members.other voters proposed") > 0, SOON, "n4 is proposed as a voter");
     return joins;
   }
 }

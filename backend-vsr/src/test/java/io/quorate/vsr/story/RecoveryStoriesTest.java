@@ -16,10 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Restarts and lost disks (VRR §4.3), one failure each, told in order. */
+/** Scripted scenarios for restarts and disk loss (VRR §4.3). */
 public final class RecoveryStoriesTest {
 
-  @Test // after a power loss of the whole group everybody restarts from the disk
+  @Test
   public void aPowerLossOfTheWholeGroupLosesNothing() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -32,7 +32,7 @@ public final class RecoveryStoriesTest {
       s.cluster().nodes().forEach(s::crash);
       s.run(Duration.ofMillis(10));
       s.cluster().nodes().forEach(s::restart);
-      s.until(() -> s.cluster().leader() != null, SOON, "somebody is primary again");
+      s.until(() -> s.cluster().leader() != null, SOON, "a primary is elected");
     }
     writes.forEach(s::await);
     Pending read = s.client(4).get(7);
@@ -41,7 +41,7 @@ public final class RecoveryStoriesTest {
     s.check();
   }
 
-  @Test // the power fails again and again while the group recovers
+  @Test // The power fails repeatedly while the group recovers.
   public void powerLossesDuringTheViewChangeLoseNothing() {
     for (long seed = 1; seed <= 10; seed++) {
       Turns t = Turns.start(3, seed);
@@ -58,7 +58,7 @@ public final class RecoveryStoriesTest {
     }
   }
 
-  @Test // who restarted knows of no commit, which says nothing about its log
+  @Test // A restarted backup has commit-number 0, but its log may contain committed ops.
   public void aRestartedBackupThatKnowsOfNoCommitStillGivesItsLog() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -78,7 +78,7 @@ public final class RecoveryStoriesTest {
     s.check();
   }
 
-  @Test // a primary that restarts does not lead its view again, it asks for the next one
+  @Test // A restarted primary proposes the next view instead of resuming its own.
   public void aRestartedPrimaryDoesNotResume() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -87,12 +87,12 @@ public final class RecoveryStoriesTest {
     s.run(Duration.ofNanos(300_000));
     s.crash(old);
     s.restart(old);
-    s.until(() -> s.cluster().leader() != null, SOON, "somebody is primary");
+    s.until(() -> s.cluster().leader() != null, SOON, "a primary is elected");
     assertThat(Turns.viewOf(s.leader())).isGreaterThan(t.view());
     s.check();
   }
 
-  @Test // the power fails inside a sync, or inside what leaves after it: no ack without disk
+  @Test // The backup crashes during an fsync or the sends that follow it.
   public void aBackupThatDiesInItsSyncHasAcknowledgedNothing() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -101,7 +101,10 @@ public final class RecoveryStoriesTest {
     s.crash(t.primary(1));
     List<Pending> writes = new ArrayList<>();
     for (int effects = 1; effects <= 6; effects++) {
-      s.until(() -> primary.isLeader() && role(backup) == Role.FOLLOWER, SOON, "both are there");
+      s.until(
+          () -> primary.isLeader() && role(backup) == Role.FOLLOWER,
+          SOON,
+          "the primary and the backup are ready");
       writes.add(s.client(effects).add(7, 1));
       s.crashWithin(backup, effects);
       s.until(() -> !backup.isUp(), SOON, "the power fails");
@@ -113,7 +116,7 @@ public final class RecoveryStoriesTest {
     s.check();
   }
 
-  @Test // RECOVERING_HEAD keeps out of every quorum; rather no view than one without an op
+  @Test // RECOVERING_HEAD excludes the replica from quorums, even if no view can start without it.
   public void aReplicaThatMayHaveLostOpsHelpsNobodyBeforeItHasThemAgain() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -125,7 +128,7 @@ public final class RecoveryStoriesTest {
     s.crash(old);
     s.happens("lose-tail " + third.id() + " by 3 for 1ms");
     s.run(Duration.ofSeconds(5));
-    assertThat(s.cluster().leader()).as("the lost ops are on the disk of the dead only").isNull();
+    assertThat(s.cluster().leader()).as("only the crashed primary has the lost ops").isNull();
     t.join();
     s.restart(old);
     t.untilAnotherLeads(third);
@@ -134,7 +137,7 @@ public final class RecoveryStoriesTest {
     assertThat(s.count("note.vsr repair")).isPositive();
   }
 
-  @Test // a disk that is lost is a member that is lost; the others go on without it
+  @Test
   public void aReplicaWhoseDiskIsWipedStaysAwayAndTheOthersGoOn() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -145,14 +148,14 @@ public final class RecoveryStoriesTest {
     s.puts(1, 10, 0);
     s.crash(successor);
     s.run(Duration.ofSeconds(3));
-    assertThat(s.cluster().leader()).as("one of three is no quorum").isNull();
+    assertThat(s.cluster().leader()).as("one of three is not a quorum").isNull();
     s.restart(successor);
     s.puts(2, 3, 0);
     s.run(Duration.ofSeconds(1));
     assertThat(wiped.isUp()).isFalse();
   }
 
-  @Test // VRR §4.3: a new disk, and the operator says so: nothing is lost, and it counts again
+  @Test // VRR §4.3: after the operator starts recovery, the replica rejoins without data loss.
   public void aReplicaWhoseDiskIsLostRecoversFromTheOthers() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -165,12 +168,16 @@ public final class RecoveryStoriesTest {
     t.cut(old, third);
     s.restart(third);
     s.run(Duration.ofSeconds(3));
-    assertThat(s.cluster().leader()).as("the second lacks ops, the third is mute").isNull();
+    assertThat(s.cluster().leader())
+        .as("one backup lacks ops and the other is recovering")
+        .isNull();
     assertThat(third.isLive()).isTrue();
     assertThat(role(third)).isEqualTo(Role.RECOVERING);
-    assertThat(reason(third)).contains("its disk was lost").contains("so far " + second.id());
+    assertThat(reason(third))
+        .contains("the disk was lost")
+        .contains("replies so far: " + second.id());
     t.join();
-    s.until(() -> role(third) == Role.FOLLOWER, SOON, "it has recovered");
+    s.until(() -> role(third) == Role.FOLLOWER, SOON, "the replica has recovered");
     s.crash(old);
     t.untilAnotherLeads(old);
     s.puts(2, 5, 0);
@@ -179,7 +186,7 @@ public final class RecoveryStoriesTest {
     assertThat(s.count("note.vsr §4.3 recovery")).isEqualTo(1);
   }
 
-  @Test // VRR §4.3: the primary dies while it recovers; one healthy replica is not enough
+  @Test // VRR §4.3: if the primary crashes during recovery, one healthy replica is not enough.
   public void whileThePrimaryIsDeadAReplicaThatRecoversWaits() {
     for (long seed = 1; seed <= 8; seed++) {
       Turns t = Turns.start(3, seed);
@@ -202,13 +209,16 @@ public final class RecoveryStoriesTest {
       s.restart(wiped);
       s.run(Duration.ofSeconds(1));
       s.restart(old);
-      s.until(() -> role(wiped) == Role.FOLLOWER || wiped.isLeader(), SOON, "it has recovered");
+      s.until(
+          () -> role(wiped) == Role.FOLLOWER || wiped.isLeader(),
+          SOON,
+          "the replica has recovered");
       s.puts(2, 3, 0);
       s.check();
     }
   }
 
-  @Test // VRR §4.3: it cannot tell amnesia from progress: if all have lost all, nobody begins anew
+  @Test // VRR §4.3: if all disks are lost, the group must not restart with an empty log.
   public void aGroupThatHasLostAllDisksStaysMute() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -218,11 +228,11 @@ public final class RecoveryStoriesTest {
     for (SimNode node : s.cluster().nodes()) {
       assertThat(role(node)).isEqualTo(Role.RECOVERING);
       assertThat(node.commitSlot()).isZero();
-      assertThat(reason(node)).contains("its disk was lost", "so far none has");
+      assertThat(reason(node)).contains("the disk was lost", "replies so far: none");
     }
   }
 
-  @Test // VRR §4.3: disk after disk, each under load; no acknowledged op is lost
+  @Test // VRR §4.3: losing disks one at a time under load loses no acknowledged op.
   public void diskAfterDiskIsLost() {
     Turns t = Turns.start(5, 3);
     Scenario s = t.scenario();
@@ -255,7 +265,7 @@ public final class RecoveryStoriesTest {
     return status == null ? "down" : status.roleReason();
   }
 
-  @Test // an empty disk or an old copy would deny what its identity has acknowledged
+  @Test // With an empty or outdated disk, the replica would nack ops that it has acknowledged.
   public void aReplicaThatReturnsWithoutItsMemoryTakesNoPartUntilItIsRecovered() {
     for (int empty = 0; empty < 2; empty++) {
       Turns t = Turns.start(3, 7);
@@ -266,7 +276,7 @@ public final class RecoveryStoriesTest {
       SimDisk.Copy copy = third.disk().copy();
       s.crash(third);
       s.restart(third);
-      s.until(third::isKnownToAll, SOON, "all have met it");
+      s.until(third::isKnownToAll, SOON, "all peers have completed the handshake");
       t.cut(old, second);
       s.puts(1, 10, 0);
       s.crash(old);
@@ -276,17 +286,17 @@ public final class RecoveryStoriesTest {
         third.putBack(copy);
       }
       s.restart(third);
-      s.until(third::isAside, SOON, "it learns that it has forgotten");
+      s.until(third::isAside, SOON, "the replica detects its data loss");
       s.crash(third);
       s.restart(third);
       s.run(Duration.ofSeconds(3));
-      assertThat(third.isAside()).as("a restart changes nothing").isTrue();
-      assertThat(s.cluster().leader()).as("one of three is no quorum").isNull();
+      assertThat(third.isAside()).as("still excluded after a restart").isTrue();
+      assertThat(s.cluster().leader()).as("one of three is not a quorum").isNull();
       t.join();
       s.restart(old);
       s.puts(2, 5, 0);
       third.recoverOnceAside();
-      s.until(() -> role(third) == Role.FOLLOWER, SOON, "it has recovered");
+      s.until(() -> role(third) == Role.FOLLOWER, SOON, "the replica has recovered");
       s.check();
     }
   }

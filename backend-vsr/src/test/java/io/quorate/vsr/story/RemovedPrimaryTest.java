@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leaving voter inherits the op that removes it, and commits it as the primary. */
+/** Tests a voter that becomes primary and commits its own removal. */
 public final class RemovedPrimaryTest {
   private static final List<String> ACKNOWLEDGEMENTS = List.of("PrepareOk", "CommitOk");
   private static final VsrConfig LEASES =
@@ -34,7 +34,7 @@ public final class RemovedPrimaryTest {
     s.await(s.client(3).get(1));
     s.happens("replace " + leaves.id() + " n4");
     SimNode joins = s.cluster().node(NodeId.of("n4"));
-    s.until(() -> s.count("members.other voters proposed") > 0, SOON, "n4 is to vote");
+    s.until(() -> s.count("members.other voters proposed") > 0, SOON, "n4 is proposed as a voter");
     List<SimNode> newVoters = List.of(first, stays, joins);
 
     // Only one new voter acknowledges at first, so the next primary gets a lease before it commits.

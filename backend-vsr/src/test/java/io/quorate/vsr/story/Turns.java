@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A group with a primary, and whose turn it is after it: who is primary in which view is known in
- * advance (VRR §4.2), which stories need to know whom to let die.
+ * A simulated VSR group for scripted scenarios. Primaries rotate in a fixed order (VRR §4.2), so a
+ * scenario can look up the primary of a future view and inject faults there.
  */
 final class Turns {
   static final Duration SOON = Duration.ofSeconds(5);
@@ -28,12 +28,12 @@ final class Turns {
     this.view = viewOf(scenario.leader());
   }
 
-  /** A group that follows one primary and has some ops. */
+  /** Starts a group and commits a few ops. */
   static Turns start(int nodes, long seed) {
     return start(VsrConfig.defaults(), nodes, seed);
   }
 
-  /** The same with a configuration of one's own. */
+  /** Starts a group with the given configuration and commits a few ops. */
   static Turns start(VsrConfig config, int nodes, long seed) {
     Scenario scenario = Scenario.of(VsrWorlds.with(config)).nodes(nodes).seed(seed).start();
     scenario.await(scenario.client(1).put(1, 10));
@@ -42,7 +42,7 @@ final class Turns {
     return new Turns(scenario);
   }
 
-  /** A group that was started otherwise, and has a primary. */
+  /** Wraps a running group that has a primary. */
   static Turns of(Scenario scenario) {
     return new Turns(scenario);
   }
@@ -51,12 +51,12 @@ final class Turns {
     return scenario;
   }
 
-  /** The view in which the story begins. */
+  /** Returns the view in which the scenario starts. */
   long view() {
     return view;
   }
 
-  /** Who is primary of the so-manyth view after the first. */
+  /** Returns the primary of view {@code view() + later}. */
   SimNode primary(int later) {
     int nodes = scenario.cluster().nodes().size();
     return scenario.node((int) ((view + later) % nodes) + 1);
@@ -67,12 +67,12 @@ final class Turns {
     return status == null ? -1 : status.epoch();
   }
 
-  /** Waits for a primary that is none of these. */
+  /** Waits for a primary other than the given nodes. */
   SimNode untilAnotherLeads(SimNode... than) {
     return scenario.untilAnotherLeads(SOON, than);
   }
 
-  /** Last op that anybody committed. */
+  /** Returns the last op that any replica has committed. */
   long committed() {
     return scenario.cluster().oracle().lastSlot();
   }
@@ -85,7 +85,7 @@ final class Turns {
     scenario.happens("cut " + one.id() + " " + other.id());
   }
 
-  /** Lets a client reach nobody but one replica. */
+  /** Disconnects a client from all replicas but one. */
   void keepTo(int client, SimNode only) {
     for (SimNode node : scenario.cluster().nodes()) {
       if (node != only) {
@@ -94,18 +94,19 @@ final class Turns {
     }
   }
 
-  /** Joins all links, and restarts nobody. */
+  /** Restores all network links without restarting any replica. */
   void join() {
     scenario.cluster().network().heal();
   }
 
-  /** So many ops that get no further than to the disk of one replica, one after the other. */
+  /** Submits ops to an isolated primary, waiting for each to reach its disk. */
   List<Pending> prepareAlone(SimNode primary, int client, int ops) {
     List<Pending> writes = new ArrayList<>();
     for (int i = 1; i <= ops; i++) {
       final long before = primary.disk().lastSlot();
       writes.add(scenario.client(client).put(i % 10, 1_000L * client + i));
-      scenario.until(() -> primary.disk().lastSlot() > before, SOON, "op " + i + " is on its disk");
+      scenario.until(
+          () -> primary.disk().lastSlot() > before, SOON, "op " + i + " is durable on the primary");
     }
     return writes;
   }

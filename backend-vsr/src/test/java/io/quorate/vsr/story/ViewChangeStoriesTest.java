@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** How the log gets from one view to the next (VRR §4.2), one failure each, told in order. */
+/** Scripted view change scenarios (VRR §4.2), each with a single kind of failure. */
 public final class ViewChangeStoriesTest {
   private static final String TIMEOUTS = "note.vsr §4.2 view change";
 
@@ -27,7 +27,7 @@ public final class ViewChangeStoriesTest {
     return entry.hash();
   }
 
-  @Test // §4.1 step 5, §4.2: what a quorum has is in the next view, though nobody was told
+  @Test // §4.1 step 5, §4.2: an op on a quorum survives even if no backup knows it is committed.
   public void aPrimaryDiesAfterItsQuorumOfAcknowledgementsAndBeforeItsCommit() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -49,7 +49,7 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  @Test // §4.2 step 3: whoever is next completes the log before it says that the view began
+  @Test // §4.2 step 3: the new primary fetches missing ops before it sends StartView.
   public void aLaggingBackupIsNextInTurn() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -67,7 +67,7 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  @Test // nor does it begin the view without; the next one's turn comes instead
+  @Test // If the new primary cannot fetch its missing ops, the next replica takes over.
   public void aLaggingBackupThatCannotGetWhatItLacksDoesNotLead() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -82,13 +82,13 @@ public final class ViewChangeStoriesTest {
     assertThat(t.untilAnotherLeads(old)).isSameAs(third);
     s.run(Duration.ofSeconds(2));
     assertThat(s.cluster().oracle().leaders()).doesNotContainValue(next.id());
-    assertThat(third.commitSlot()).as("two must have what comes next").isLessThanOrEqualTo(op);
+    assertThat(third.commitSlot()).as("later ops have no quorum yet").isLessThanOrEqualTo(op);
     t.link(third, next).passKind("Prepares");
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
-  @Test // §4.2 step 5: what the old primary alone has gives way to the log of the view
+  @Test // §4.2 step 5: the new view's log overwrites ops that only the old primary has.
   public void anOldPrimaryReturnsWithALongerUncommittedSuffix() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -102,7 +102,7 @@ public final class ViewChangeStoriesTest {
     assertThat(old.disk().lastSlot()).isGreaterThan(successor.disk().lastSlot());
     s.restart(old);
     s.run(Duration.ofSeconds(1));
-    assertThat(s.leader()).as("it was cut off, and dragged nobody along").isSameAs(successor);
+    assertThat(s.leader()).as("the isolated replica causes no view change").isSameAs(successor);
     t.join();
     suffix.forEach(s::await);
     assertThat(s.count("log.conflict truncated")).isEqualTo(1);
@@ -110,7 +110,7 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  @Test // §4.2 step 3: the latest normal view decides, not the length of the log
+  @Test // §4.2 step 3: the log is selected by last normal view before length.
   public void aShorterLogOfALaterViewWinsOverALongerOne() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -137,27 +137,28 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  @Test // §4.2 step 1: votes that cross, 20 ms apart, come to one view and not to a race of views
+  @Test // §4.2 step 1: concurrent votes, 20 ms apart, lead to a single view change.
   public void twoTimeoutsTwentyMillisecondsApartDoNotHang() {
     int found = 0;
     for (long seed = 1; seed <= 40; seed++) {
       Turns t = Turns.start(3, seed);
       Scenario s = t.scenario();
       SimNode old = t.primary(0);
-      // Votes are under way for so long that either is cast before the other one arrives.
+      // Delay the votes so that each is sent before the other arrives.
       s.happens("slow " + t.primary(2).id() + " by 40ms");
       s.run(Duration.ofMillis(500));
       final long before = s.count(TIMEOUTS);
       s.crash(old);
-      s.until(() -> s.count(TIMEOUTS) > before, SOON, "one times out");
+      s.until(() -> s.count(TIMEOUTS) > before, SOON, "the first backup times out");
       final long first = s.world().now();
       s.until(
           () -> s.count(TIMEOUTS) > before + 1 || s.cluster().leader() != null,
           SOON,
-          "the other one times out, or follows");
+          "the second backup times out or joins the view change");
       long apartMillis = (s.world().now() - first) / 1_000_000;
       boolean crossed = s.count(TIMEOUTS) > before + 1 && apartMillis >= 15 && apartMillis <= 25;
-      s.until(() -> s.cluster().leader() != null, Duration.ofSeconds(1), "another is primary");
+      s.until(
+          () -> s.cluster().leader() != null, Duration.ofSeconds(1), "a new primary is elected");
       assertThat(viewOf(s.leader())).isEqualTo(t.view() + 1);
       s.await(s.client(2).put(2, seed));
       if (crossed) {
@@ -168,7 +169,7 @@ public final class ViewChangeStoriesTest {
     assertThat(found).as("seeds whose timeouts are 15 to 25 ms apart").isPositive();
   }
 
-  @Test // without votes nobody changes the view, and votes are repeated until they arrive
+  @Test // The view does not change while votes are lost, and they are resent until they arrive.
   public void startViewChangeIsLost() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -184,7 +185,7 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  @Test // the same, when only one of the two hears the other, so that one enters the view alone
+  @Test // Only one backup receives the other's vote, so it enters the view alone.
   public void startViewChangeIsLostInOneDirection() {
     for (int direction = 1; direction <= 2; direction++) {
       Turns t = Turns.start(3, 7);
@@ -202,7 +203,7 @@ public final class ViewChangeStoriesTest {
     }
   }
 
-  @Test // §4.2: a view whose primary is dead ends by its timeout, and so does the one after it
+  @Test // §4.2: each view whose primary is down ends with a timeout.
   public void theNextTwoPrimariesAreDead() {
     Turns t = Turns.start(5, 7);
     Scenario s = t.scenario();
@@ -213,26 +214,26 @@ public final class ViewChangeStoriesTest {
     // A primary that restarts does not lead its view again.
     s.crash(old);
     s.restart(old);
-    s.until(() -> s.cluster().leader() == t.primary(3), SOON, "the third in turn is primary");
+    s.until(() -> s.cluster().leader() == t.primary(3), SOON, "the third successor is primary");
     assertThat(viewOf(s.leader())).isEqualTo(t.view() + 3);
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
-  @Test // the same with the primary among the dead
+  @Test
   public void thePrimaryAndTheNextOneAreDead() {
     Turns t = Turns.start(5, 7);
     Scenario s = t.scenario();
     s.await(s.client(1).put(1, 11));
     s.crash(t.primary(0));
     s.crash(t.primary(1));
-    s.until(() -> s.cluster().leader() == t.primary(2), SOON, "the second in turn is primary");
+    s.until(() -> s.cluster().leader() == t.primary(2), SOON, "the second successor is primary");
     assertThat(viewOf(s.leader())).isEqualTo(t.view() + 2);
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
-  @Test // a vote inflates nothing: who was cut off comes back to the same view
+  @Test // Voting does not advance the view, so an isolated replica rejoins in the same view.
   public void aReplicaThatWasCutOffForLongDeposesNobody() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -248,7 +249,7 @@ public final class ViewChangeStoriesTest {
     assertThat(s.count("leader.elected")).isEqualTo(1);
   }
 
-  @Test // nor does one who does not hear the primary, but all others
+  @Test // A backup that is cut off only from the primary causes no view change.
   public void oneBrokenLinkDisturbsNobody() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -262,7 +263,7 @@ public final class ViewChangeStoriesTest {
     assertThat(s.count("leader.elected")).isEqualTo(1);
   }
 
-  @Test // a backup that is cut off names its dead primary for ever; its clients ask others, too
+  @Test // An isolated backup keeps redirecting to the dead primary, so clients must try others.
   public void aBackupThatIsCutOffKeepsNoClientFromTheNextPrimary() {
     for (int later = 1; later <= 4; later++) {
       Turns t = Turns.start(5, 7);
@@ -275,7 +276,7 @@ public final class ViewChangeStoriesTest {
     }
   }
 
-  @Test // a primary whose disk hangs lets others take over
+  @Test // A primary with a stalled disk steps down, so the group stays available.
   public void aStalledDiskOfThePrimaryStopsNobody() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -288,7 +289,7 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  @Test // a frozen primary that thaws believes to be one, and shows nobody what is over
+  @Test // A primary that resumes after a pause does not yet know that it was replaced.
   public void aThawedPrimaryServesNothingStale() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -304,11 +305,11 @@ public final class ViewChangeStoriesTest {
     s.resume(old);
     s.run(Duration.ofMillis(200));
     t.join();
-    reads.forEach(read -> s.until(read::isDone, SOON, "the read ends"));
+    reads.forEach(read -> s.until(read::isDone, SOON, "the read completes"));
     s.check();
   }
 
-  @Test // nor does one that was replaced without noticing
+  @Test
   public void aPrimaryThatDoesNotKnowOfItsSuccessorServesNothingStale() {
     int found = 0;
     for (long seed = 1; seed <= 4; seed++) {
@@ -324,13 +325,13 @@ public final class ViewChangeStoriesTest {
       Pending read = s.client(1).get(1);
       s.run(Duration.ofMillis(100));
       t.join();
-      s.until(read::isDone, SOON, "the read ends");
+      s.until(read::isDone, SOON, "the read completes");
       s.check();
     }
-    assertThat(found).as("seeds with a primary that did not know").isPositive();
+    assertThat(found).as("seeds in which the old primary had not stepped down").isPositive();
   }
 
-  @Test // a new primary knows what was acknowledged only once it has committed it itself
+  @Test // A new primary does not know which inherited ops were acknowledged until it commits them.
   public void aNewPrimaryServesReadsOnceItHasCommittedWhatItInherited() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -353,7 +354,9 @@ public final class ViewChangeStoriesTest {
     s.check();
   }
 
-  /** Primaries give up so late that their successors have clients before. */
+  /**
+   * Returns a timeout long enough for a new primary to serve clients before the old one steps down.
+   */
   private static VsrConfig patient() {
     return VsrConfig.defaults()
         .with(
@@ -361,7 +364,7 @@ public final class ViewChangeStoriesTest {
                 Duration.ofSeconds(4), Duration.ofMillis(50), Duration.ofSeconds(2)));
   }
 
-  @Test // §4.1 step 5: an acknowledgement counts in its own view only, however late it comes
+  @Test // §4.1 step 5: a delayed acknowledgement counts only in its own view.
   public void anAcknowledgementOfAnEarlierViewCountsForNothing() {
     Turns t = Turns.start(3, 7);
     Scenario s = t.scenario();
@@ -369,7 +372,7 @@ public final class ViewChangeStoriesTest {
     SimNode second = t.primary(1);
     SimNode third = t.primary(2);
     final long before = t.committed();
-    // The third one acknowledges ops that the primary has sent, and not yet written.
+    // The third replica acknowledges ops that the primary has sent but not yet persisted.
     t.cut(old, second);
     t.link(third, old).clog();
     s.stallDisk(old, Duration.ofSeconds(5));
@@ -379,12 +382,12 @@ public final class ViewChangeStoriesTest {
       writes.add(s.client(1).put(1, 100 + i));
       s.run(Duration.ofMillis(3));
     }
-    s.until(() -> third.disk().lastSlot() >= before + 10, SOON, "the third one has the ops");
+    s.until(() -> third.disk().lastSlot() >= before + 10, SOON, "the third replica has the ops");
     s.run(Duration.ofMillis(20));
     final long acknowledged = third.disk().lastSlot();
     s.crash(old);
     old.disk().heal();
-    // The next view begins without them: its quorum is who never had them, and who lost them.
+    // The next view starts without these ops: one replica never had them, the other lost them.
     s.isolate(third);
     t.link(old, second).mend();
     t.link(second, old).mend();
@@ -392,27 +395,31 @@ public final class ViewChangeStoriesTest {
     assertThat(old.disk().lastSlot()).isLessThan(before + 5);
     assertThat(t.untilAnotherLeads(old)).isSameAs(second);
     s.await(s.client(2).put(2, 42));
-    // The old primary's turn comes again, two views later, with the third one still in the dark.
+    // Two views later the old primary leads again, while the third replica is still isolated.
     s.crash(second);
     s.restart(second);
-    s.until(() -> old.isLeader(), Duration.ofSeconds(20), "the old primary's turn comes again");
+    s.until(() -> old.isLeader(), Duration.ofSeconds(20), "the old primary leads again");
     s.await(s.client(2).put(2, 43));
     s.crash(second);
-    // Now it hears of the third one only what that one said in the first view.
+    // Deliver the third replica's delayed acknowledgements from the first view.
     final long own = old.disk().lastSlot();
     writes.add(s.client(2).put(3, 30));
     t.link(third, old).unclog();
-    s.until(() -> old.disk().lastSlot() > own, SOON, "it prepares an op that nobody else gets");
+    s.until(
+        () -> old.disk().lastSlot() > own,
+        SOON,
+        "the primary prepares an op that no backup receives");
     s.run(Duration.ofMillis(20));
-    assertThat(old.disk().lastSlot()).as("such an op was acknowledged").isLessThan(acknowledged);
+    assertThat(old.disk().lastSlot())
+        .as("the stale acknowledgement covers this op")
+        .isLessThan(acknowledged);
     assertThat(old.commitSlot()).isEqualTo(own);
     s.heal();
-    writes.forEach(write -> s.until(write::isDone, Duration.ofSeconds(20), "the write ends"));
+    writes.forEach(write -> s.until(write::isDone, Duration.ofSeconds(20), "the write completes"));
     s.check();
   }
 
-  @Test // a log is offered to a view only by who will never again take part in the one
-  // before
+  @Test // After sending DoViewChange, a replica must never participate in an earlier view.
   public void aReplicaThatOfferedItsLogIsTrueToTheNewViewAfterACrash() {
     for (long seed = 1; seed <= 6; seed++) {
       Turns t = Turns.start(3, seed);
@@ -420,11 +427,11 @@ public final class ViewChangeStoriesTest {
       SimNode old = t.primary(0);
       SimNode second = t.primary(1);
       SimNode third = t.primary(2);
-      // What the third one is to remember of the new view does not reach its disk.
+      // Prevent the third replica from persisting the new view.
       s.stallDisk(third, Duration.ofSeconds(5));
       t.link(old, second).cut();
       t.link(old, third).cut();
-      s.until(() -> viewOf(third) > t.view(), SOON, "the third one enters the new view");
+      s.until(() -> viewOf(third) > t.view(), SOON, "the third replica enters the new view");
       s.run(Duration.ofMillis(3));
       s.isolate(second);
       s.crash(third);
@@ -434,7 +441,7 @@ public final class ViewChangeStoriesTest {
       Pending write = s.client(1).put(1, 11);
       s.run(Duration.ofMillis(400));
       s.heal();
-      s.until(write::isDone, Duration.ofSeconds(20), "the write ends");
+      s.until(write::isDone, Duration.ofSeconds(20), "the write completes");
       s.check();
     }
   }

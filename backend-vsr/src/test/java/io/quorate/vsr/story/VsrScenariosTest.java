@@ -48,7 +48,7 @@ public final class VsrScenariosTest implements QuorumContract {
     return false;
   }
 
-  @Test // VRR §7: what only the old voters have when the new ones take over would be lost
+  @Test // VRR §7: ops that only the old voters store would be lost when the new voters take over.
   public void nothingFollowsTheLastOpOfTheOldVoters() {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
@@ -56,7 +56,7 @@ public final class VsrScenariosTest implements QuorumContract {
     SimNode gone = s.follower(1);
     SimNode stays = s.follower(2);
     SimNode joins = proposeInPlaceOf(gone, s);
-    // Those who stay get no more than that, and are heard only when something could follow it.
+    // The new voters get no further ops, and their replies are delayed until after the next write.
     for (SimNode node : List.of(stays, joins)) {
       s.cutOneWay(old, node);
       s.cluster().network().link(node.id().value(), old.id().value()).clog();
@@ -71,7 +71,7 @@ public final class VsrScenariosTest implements QuorumContract {
     s.check();
   }
 
-  @Test // VRR §7.1: a change is over when the first view of the new voters has begun
+  @Test // VRR §7.1: a reconfiguration ends when the new voters start their first view.
   void whoNeverHeardOfTheCommitWaitsForAQuorumOfTheOldVoters() {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
@@ -81,30 +81,31 @@ public final class VsrScenariosTest implements QuorumContract {
     SimNode joins = proposeInPlaceOf(gone, s);
     List.of(gone, stays, joins).forEach(node -> s.cutOneWay(old, node));
     long view = Turns.viewOf(old);
-    s.until(() -> Turns.viewOf(old) > view, SOON, "the primary alone knows of the commit");
+    s.until(() -> Turns.viewOf(old) > view, SOON, "only the primary knows of the commit");
     s.crash(old);
     s.crash(gone);
     s.run(SOON);
     assertThat(s.cluster().leader()).isNull();
 
     s.restart(gone);
-    s.until(gone::isGone, SOON, "it has helped to finish the change");
+    s.until(gone::isGone, SOON, "the old voter completes the change and stops");
     s.await(s.client(2).put(1, 11));
     s.check();
   }
 
-  /** Runs until the op is prepared by which a new replica votes for an old one. */
+  /** Runs until the op that replaces the given voter with a new replica is prepared. */
   private static SimNode proposeInPlaceOf(SimNode gone, Scenario s) {
     s.happens("replace " + gone.id() + " n4");
     SimNode joins = s.cluster().node(NodeId.of("n4"));
     long before = s.count("members.other voters proposed");
-    s.until(() -> s.count("members.other voters proposed") > before, SOON, "n4 is to vote");
+    s.until(
+        () -> s.count("members.other voters proposed") > before, SOON, "n4 is proposed as a voter");
     return joins;
   }
 
   /**
-   * The clock of a primary is ahead of the group's time, so it proposes a timer too early, and is
-   * told for how long to wait. Another one is set meanwhile, and is due before.
+   * The primary's clock is ahead of consensus time, so it tries to fire a timer too early and has
+   * to wait. A second timer with an earlier deadline must still fire on time.
    */
   @Test
   void aTimerWaitsForNoOtherThatWasProposedTooEarly() {
@@ -123,13 +124,13 @@ public final class VsrScenariosTest implements QuorumContract {
     s.run(Duration.ofSeconds(4));
     s.await(s.client(1).schedule(2, Duration.ofSeconds(1)));
     s.until(() -> s.count("timer.fired") == 1, SOON, "the second timer fires");
-    s.until(() -> s.count("timer.fired") == 2, Duration.ofSeconds(90), "and then the first");
+    s.until(() -> s.count("timer.fired") == 2, Duration.ofSeconds(90), "the first timer fires");
     s.check();
   }
 
   /**
-   * The leader's clock is ahead by a month, and outvoted by the others: what it takes for due is
-   * not. Timers that come later do not wait for that one.
+   * The primary's clock is a month ahead of the majority, so it wrongly considers a timer due. That
+   * timer must not block timers that are scheduled later.
    */
   @Test
   void aLeaderWithAClockThatIsAheadFiresInTime() {

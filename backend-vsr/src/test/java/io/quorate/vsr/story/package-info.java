@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** One failure each, told in order; every bug that the simulator found leaves one behind. */
+/** Scripted failure scenarios for VSR, including one for each bug that the simulator has found. */
 @NullMarked
 package io.quorate.vsr.story;
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Groups with options drawn from a seed lose disk after disk, never more at a time than they may,
- * among crashes, cuts, and links that let go at once what they held back (VRR §4.3).
+ * Tests repeated disk loss (VRR §4.3) in randomly configured groups, combined with crashes,
+ * partitions and delayed messages. Only a minority is recovering at any time.
  */
 final class LostDisksTest {
   private static final int ROUNDS = 40;
@@ -41,7 +41,7 @@ final class LostDisksTest {
     return LongStream.rangeClosed(1, seeds).parallel().map(seed -> new Group(seed).run()).sum();
   }
 
-  /** One group, driven by its seed. */
+  /** One simulation run with a given seed. */
   private static final class Group {
     private final Random random;
     private final Scenario s;
@@ -101,7 +101,7 @@ final class LostDisksTest {
           s.resume(node);
         }
         default -> {
-          // As many as the group may lose, those among them that have not recovered yet.
+          // Only a minority may be recovering from disk loss at any time.
           if (lost.contains(number) || lost.size() < (nodes - 1) / 2) {
             lost.add(number);
             losses++;

@@ -24,7 +24,7 @@ import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules themselves: they are watched in all worlds, where a sound VSR never breaks them. */
+/** Tests the invariant checker directly, because correct VSR never triggers it in a simulation. */
 final class ViewRulesTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
@@ -61,17 +61,17 @@ final class ViewRulesTest {
   void anOpThatIsPreparedTwiceInAViewIsFound() {
     rules.onLeave(N2, N1, prepare(1, 5, 10));
     rules.onLeave(N2, N3, prepare(1, 5, 10));
-    refused(N2, N1, prepare(1, 5, 11), "was prepared before with another content");
+    refused(N2, N1, prepare(1, 5, 11), "was already prepared with a different hash");
   }
 
-  @Test // whether a crash follows or not
+  @Test // A view that is not durable is a violation even if no crash follows.
   void aPromiseThatACrashWouldTakeBackIsFound() {
     byte[] behind = new Superblock(3, 2, false, null, false, List.of()).encode();
 
     for (VsrMessage message : List.of(offer(4, 2), offer(3, 3), commit(3))) {
       assertThatThrownBy(() -> rules.onPromise(N1, N2, message, behind))
           .isInstanceOf(InvariantViolation.class)
-          .hasMessageContaining("but would forget it");
+          .hasMessageContaining("before persisting it");
     }
     assertThatCode(() -> rules.onPromise(N1, N2, offer(3, 2), behind)).doesNotThrowAnyException();
   }
@@ -91,40 +91,43 @@ final class ViewRulesTest {
   @Test // Rule: Promise only what is durable
   void aPromiseInAnEarlierViewIsFound() {
     rules.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
-    refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "n1 speaks in view 1 after 4");
+    refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "n1 went back to view 1 from view 4");
   }
 
-  @Test // an offered log is a promise, too
+  @Test // Sending DoViewChange also rules out earlier views.
   void aPromiseAfterALaterViewWasEnteredIsFound() {
     rules.onLeave(N1, N2, offer(4, 1));
-    refused(N1, N2, new PrepareOk(1, 1, null, 0), "n1 speaks in view 1 after 4");
+    refused(N1, N2, new PrepareOk(1, 1, null, 0), "n1 went back to view 1 from view 4");
   }
 
   @Test // Rule: Promise only what is durable
   void anOfferedLogThatForgetsAnAcknowledgementIsFound() {
     rules.onLeave(N1, N3, new PrepareOk(2, 1, null, 0));
-    refused(N1, N2, offer(4, 1), "n1 offers the log of view 1, it had that of 2");
+    refused(N1, N2, offer(4, 1), "n1 reported last normal view 1 after operating in view 2");
   }
 
-  @Test // the primary has its own log, too
+  @Test // A view in which the sender was primary also counts as a normal view.
   void anOfferedLogThatForgetsOnesOwnViewIsFound() {
     rules.onLeave(N2, N1, commit(1));
-    refused(N2, N3, offer(2, 0), "n2 offers the log of view 0, it had that of 1");
+    refused(N2, N3, offer(2, 0), "n2 reported last normal view 0 after operating in view 1");
   }
 
   @Test // VRR §4.2 step 4
   void twoLogsOfAViewAreFound() {
     rules.onLeave(N2, N1, new StartView(4, 0, log(3, new Run(1, 1)), 0));
     refused(
-        N2, N3, new StartView(4, 0, log(3, new Run(1, 1), new Run(3, 2)), 0), "two logs of view 4");
+        N2,
+        N3,
+        new StartView(4, 0, log(3, new Run(1, 1), new Run(3, 2)), 0),
+        "conflicting logs in view 4");
   }
 
   @Test // VRR §4.2 step 1
   void aVoteForAnEarlierViewIsFound() {
-    refused(N1, N2, new StartViewChange(3, 3, false), "n1 votes for");
+    refused(N1, N2, new StartViewChange(3, 3, false), "n1 voted for a view that is not later");
   }
 
-  @Test // to another receiver, messages of one sync may leave in any order
+  @Test // Messages released by one fsync are ordered only per receiver.
   void whatIsLegalPasses() {
     assertThatCode(
             () -> {

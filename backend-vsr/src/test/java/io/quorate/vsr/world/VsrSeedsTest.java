@@ -15,7 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole groups under seeded faults. A seed that fails here becomes a story before it is mended. */
+/**
+ * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ */
 final class VsrSeedsTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(10));
@@ -58,7 +60,7 @@ final class VsrSeedsTest implements FlexibleQuorumContract {
             "node.disk lost");
   }
 
-  /** Members come and go while replicas do, and at the worst moments. */
+  /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
   void groupsThatChangeMeetTheRareEventsAndStayRight() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
@@ -71,17 +73,17 @@ final class VsrSeedsTest implements FlexibleQuorumContract {
             "members.removed stops");
   }
 
-  // 217: a primary of a view that was overtaken began it late; nothing can be committed there.
-  // 195: a snapshot of which the log has the last entry, and a conflict behind it on disk only.
-  // 524: a vote left before its view was durable, and only a replica without a voice knew of it.
-  // 140091: the superblock before the last one came back, and aimed at a log that was replaced.
+  // Regression seeds. 217: a primary started a superseded view, in which nothing can be committed.
+  // 195: the log matched a snapshot, but had a later conflict that was only on disk. 524: a vote
+  // was sent before its view was durable, and only a recovering replica knew of that view. 140091:
+  // an older superblock reappeared and described a log that had been replaced.
   @ParameterizedTest
   @ValueSource(longs = {195, 217, 524, 140091})
   void seedsThatOnceFailed(long seed) {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
   }
 
-  // Disks are not damaged for good here: with such quorums that may leave nobody to begin a view.
+  // Permanent disk damage is excluded, because with these quorums it could block all view changes.
   @ParameterizedTest
   @CsvSource({"2, 2, 2", "4, 2, 3", "5, 2, 4", "6, 3, 4"})
   void groupsOfOtherSizesAndQuorums(int nodes, int replication, int viewChange) {
@@ -91,7 +93,9 @@ final class VsrSeedsTest implements FlexibleQuorumContract {
     SwarmContract.staysRight(simulation.nodes(nodes).time(Duration.ofSeconds(8)), 1, 4);
   }
 
-  /** A backup waited for an op that was damaged on its primary, and in snapshots elsewhere. */
+  /**
+   * Regression: a backup waited for an op that was corrupt on the primary and compacted elsewhere.
+   */
   @Test
   void aPrimaryThatCannotFeedABackupLetsAnotherOneLead() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(50410));

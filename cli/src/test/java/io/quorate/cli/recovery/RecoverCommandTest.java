@@ -58,11 +58,11 @@ class RecoverCommandTest {
       delimiter = '¦',
       textBlock =
 """
-          raft ¦ 2 ¦ needs a majority of healthy other replicas, and a group of 2 has none
+          raft ¦ 2 ¦ form a majority, which is impossible in a group of 2
           s3 ¦ 3 ¦ backend = s3 needs no recovery: the state is in the bucket
-          paxos ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
-          vsr ¦ 1 ¦ needs 1 healthy other replicas, and a group of 1 has 0
-          vsr ¦ 2 ¦ needs 2 healthy other replicas, and a group of 2 has 1
+          paxos ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1
+          vsr ¦ 1 ¦ requires 1 other healthy replicas, but a group of 1 has 0
+          vsr ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1
 """)
   void whoHasNoWayBackIsTold(String backend, int members, String sentence) throws IOException {
     CommandRun run = recover(config(backend, members));
@@ -138,7 +138,7 @@ class RecoverCommandTest {
       assertThat(back.status().roles())
           .extracting(RoleHistory.Moment::change)
           .filteredOn(change -> change.role() == Role.RECOVERING)
-          .anyMatch(change -> change.reason().contains("its disk was lost"));
+          .anyMatch(change -> change.reason().contains("the disk was lost"));
     }
   }
 

@@ -17,7 +17,7 @@ final class CitedRules {
       case "raft" ->
           List.of(
               List.of(
-                  "^\\w+ PreVote|was heard just now",
+                  "^\\w+ PreVote|leader is still active",
                   "Refuse candidates while the leader is heard"),
               List.of(
                   "^\\w+ (RequestVote|VoteReply)|its log ends",
@@ -37,7 +37,7 @@ final class CitedRules {
               List.of("^\\w+ (ReadIndex|Commit)|linearizable read", ROUND));
       case "paxos" ->
           List.of(
-              List.of("^\\w+ Prepare|is promised already", "One proposer a ballot"),
+              List.of("^\\w+ Prepare|is already promised", "One proposer a ballot"),
               List.of("^\\w+ Promise", "Propose what was accepted last"),
               List.of("^disk |^\\w+ Accepted", DURABLE),
               List.of("^\\w+ (Accept|Outbid)", "Accept nothing below the promise"),

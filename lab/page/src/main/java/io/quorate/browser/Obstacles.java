@@ -47,7 +47,8 @@ final class Obstacles {
   /** Explains a trace event if it shows a stale message, or a fenced or unacknowledged write. */
   void hear(Told event) {
     String what = event.what();
-    if (event.kind().equals("ignore") && what.matches(".*: of (term|view|epoch|ballot) .*")) {
+    if (event.kind().equals("ignore")
+        && what.matches(".*: (of|stale|unexpected) (term|view|epoch|ballot) .*")) {
       if (explained.add(event.at() + what.substring(what.indexOf(" from ")))) {
         say(
             event.at(),

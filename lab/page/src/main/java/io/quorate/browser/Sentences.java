@@ -50,7 +50,7 @@ final class Sentences {
   private static String note(String what) {
     if (what.contains("not counted until")) {
       return "A majority has this entry, but it is from an older term, so {at} cannot commit it"
-                 + " yet.";
+          + " yet.";
     }
     if (what.contains("no vote:") || what.contains("no promise:")) {
       return "{at} rejects the candidate, which needs a quorum to become leader.";
@@ -58,13 +58,13 @@ final class Sentences {
     if (what.contains("no take-over:")) {
       return "{at} does not take over, because the leader is still writing to the bucket.";
     }
-    if (what.contains("give way")) {
+    if (what.contains("are overwritten by")) {
       return "{at} overwrites entries that were never committed.";
     }
-    if (what.contains("disagrees")) {
+    if (what.contains("log mismatch")) {
       return "The logs differ here, so {at} looks for the last entry that both have.";
     }
-    if (what.contains("heard no primary") || what.contains("heard no leader")) {
+    if (what.contains("waiting for the primary") || what.contains("heard no leader")) {
       return "{at} has not heard from the leader, and tries to replace it.";
     }
     if (what.contains("steps down") || what.contains("resigns")) {
@@ -72,7 +72,7 @@ final class Sentences {
     }
     if (what.contains("is sealed at")) {
       return "{at} has found a seal: its epoch has ended, and its entries after the seal are not"
-                 + " committed.";
+          + " committed.";
     }
     if (what.contains("Seal before taking over")) {
       return "{at} seals the old epoch in the bucket, so the old leader cannot append to it.";
@@ -119,7 +119,7 @@ final class Sentences {
     if (line.at().equals("store")) {
       if (what.contains(", response to ")) {
         return "The bucket's response is lost, so {peer} does not know whether the request"
-                   + " succeeded.";
+            + " succeeded.";
       }
       if (what.endsWith("412")) {
         return "The precondition failed, so the bucket rejects the write from {peer}.";

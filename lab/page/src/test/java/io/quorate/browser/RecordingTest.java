@@ -17,11 +17,11 @@ class RecordingTest {
       delimiter = '|',
       value = {
         "old-terms   | raft  | is on 2 of 3 disks, but is from term 1: not counted",
-        "old-terms   | raft  | n1 would get none: its log ends in term 1",
+        "old-terms   | raft  | n1 is denied a pre-vote: its log ends in term 1",
         "old-leader  | vsr   | is on 1 of 3 disks: no majority",
         "reads       | raft  | no commit, no linearizable read",
         "majority    | vsr   | reaches 2 of 5, itself included: it cannot become the leader",
-        "terms       | raft  | from n1: of term 1, it is 2",
+        "terms       | raft  | from n1: stale term 1; the current term is 2",
         "bridge      | paxos | paxos no promise",
         "lost-answer | s3    | is in the bucket, but the response was lost",
         "fences      | s3    | the key is sealed",

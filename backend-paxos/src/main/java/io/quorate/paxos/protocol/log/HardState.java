@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record HardState(
     long promised, @Nullable NodeId to, Memory memory, List<Renewal> renewals, List<Ahead> ahead) {
   private static final String STOPPED =
-      "keep this replica stopped, and see 'A replica whose files are lost or damaged' in"
-          + " docs/operating.md";
+      "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
   private static final int LEAST = 23;
 
@@ -78,11 +77,11 @@ public record HardState(
   public static HardState decode(byte[] bytes) {
     Check.that(
         bytes.length >= LEAST && bytes[0] == FORMAT,
-        "ballot and votes are of an unknown format: " + STOPPED);
+        "the stored ballot and votes have an unknown format; " + STOPPED);
     ByteBuffer in = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
     Check.that(
         in.getInt(bytes.length - Integer.BYTES) == crc(bytes),
-        "ballot and votes are damaged: " + STOPPED);
+        "the stored ballot and votes are damaged; " + STOPPED);
     long promised = in.getLong();
     Memory memory = Memory.values()[in.get()];
     byte[] name = new byte[in.get()];
@@ -106,7 +105,8 @@ public record HardState(
     try {
       return Entry.decode(frame);
     } catch (CorruptEntry e) {
-      throw new IllegalStateException("an entry below a sound checksum is not one", e);
+      throw new IllegalStateException(
+          "the hard state has a valid checksum but contains an invalid entry", e);
     }
   }
 

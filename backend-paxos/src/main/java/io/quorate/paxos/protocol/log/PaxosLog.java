@@ -120,7 +120,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
 
   /** Promises a higher ballot, or assigns the current one to its leader. */
   public void promise(long ballot, @Nullable NodeId to) {
-    Check.that(ballot >= promised, "ballot %s is promised after %s", ballot, promised);
+    Check.that(
+        ballot >= promised, "cannot promise ballot %s after promising ballot %s", ballot, promised);
     promised = ballot;
     promisedTo = to;
     hardStateChanged = true;
@@ -271,7 +272,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * @return false if the entry follows a gap and the buffer for such entries is full
    */
   public boolean accept(long ballot, Entry entry, long parentEpoch, Now now, Effects out) {
-    Check.that(ballot >= promised, "accepted in ballot %s, promised is %s", ballot, promised);
+    Check.that(
+        ballot >= promised, "cannot accept in ballot %s after promising %s", ballot, promised);
     long slot = entry.slot();
     if (faulty().at(slot) != null) {
       repair(entry);
@@ -312,7 +314,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private void startTruncation(long slot, Now now, Effects out) {
     Check.that(
         slot > knownCommitted(),
-        "truncation from %s reaches into what is committed, %s",
+        "cannot truncate from slot %s: the log is committed up to slot %s",
         slot,
         knownCommitted());
     if (entries.changed()) {
@@ -462,7 +464,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   private void append(Entry entry) {
-    Check.that(entry.epoch() == promised, "%s is sealed in ballot %s", entry, promised);
+    Check.that(
+        entry.epoch() == promised, "%s does not belong to the promised ballot %s", entry, promised);
     long had = through(promised);
     entries.append(entry);
     ahead.remove(entry.slot());

@@ -136,15 +136,15 @@ public final class Elections {
    */
   public void hearLeader(NodeId from, long pauseNanos, Now now, Effects out) {
     Check.that(
-        state.phase() != Phase.LEADER, "%s leads a term that is led by %s", from, state.self());
+        state.phase() != Phase.LEADER, "%s and %s both lead the same term", from, state.self());
     NodeId known = state.leader();
     Check.that(
         known == null || known.equals(from),
-        "%s leads a term that is led by %s",
+        "%s and %s both lead the same term",
         from,
         known == null ? from : known);
     if (known == null || state.phase() != Phase.FOLLOWER) {
-      follow(from, "heard the leader of term " + log.term(), now, out);
+      follow(from, "discovered the leader of term " + log.term(), now, out);
       followsSinceNanos = now.monotonicNanos();
     }
     if (heardTerm == log.term()) {
@@ -174,7 +174,7 @@ public final class Elections {
     restartTimer(now);
     if (!mayCampaign(diskStalled, out)) {
       if (state.leader() != null) { // or it would redirect clients there forever
-        follow(null, "heard no leader for the election timeout", now, out);
+        follow(null, "election timeout expired", now, out);
       }
       return;
     }
@@ -219,7 +219,9 @@ public final class Elections {
   /** Starts an election at the leader's request (dissertation §3.10). */
   public void onTimeoutNow(NodeId from, boolean diskStalled, Now now, Effects out) {
     if (mayCampaign(diskStalled, out)) {
-      out.trace(new Trace.Noted("raft §3.10 transfer", from + " hands leadership over"));
+      out.trace(
+          new Trace.Noted(
+              "raft §3.10 transfer", from + " is transferring leadership to this replica"));
       restartTimer(now);
       startVote(true, now, out);
     }
@@ -228,13 +230,13 @@ public final class Elections {
   private boolean mayCampaign(boolean diskStalled, Effects out) {
     String why = null;
     if (!state.headCertain()) {
-      why = "the end of its log is not certain";
+      why = "the log tail may have been lost";
     } else if (log.membersUnread()) { // Rule: Know the voters before you campaign.
-      why = "an entry of its log that names the voters is damaged";
+      why = "a configuration entry in the log is corrupt";
     } else if (diskStalled) {
-      why = "its disk does not answer";
+      why = "the disk is stalled";
     } else if (!configuration().isVoter(state.self())) {
-      why = "it is not a voter";
+      why = "this replica is not a voter";
     }
     if (why != null) {
       out.trace(new Trace.Noted("raft §5.2 no campaign", why));
@@ -245,7 +247,7 @@ public final class Elections {
   private void startPreVote(Now now, Effects out) {
     Ballot asked = new Ballot(configuration(), log.term() + 1, false);
     ballot = asked;
-    state.become(Phase.PRE_CANDIDATE, null, "heard no leader for the election timeout");
+    state.become(Phase.PRE_CANDIDATE, null, "election timeout expired");
     announce(out);
     asked.count(state.self(), true);
     if (asked.won()) {
@@ -268,8 +270,7 @@ public final class Elections {
     log.enterTerm(log.term() + 1);
     log.vote(state.self());
     ballot = new Ballot(configuration(), log.term(), transfer);
-    state.become(
-        Phase.CANDIDATE, null, transfer ? "leadership was handed over" : "an election can be won");
+    state.become(Phase.CANDIDATE, null, transfer ? "leadership transfer" : "starting an election");
     announce(out);
     RequestVote question = new RequestVote(log.term(), log.last(), log.lastTerm(), transfer, nonce);
     for (NodeId voter : configuration().voters()) {
@@ -298,21 +299,21 @@ public final class Elections {
     boolean insists = asks && !yields && now.monotonicNanos() - askedNanos < heartbeatNanos;
     String refusal = logAgainst(question.lastSlot(), question.lastTerm());
     if (question.term() < log.term()) {
-      refusal = "its term is over";
+      refusal = "the candidate's term is stale";
     } else if (state.heardLeaderWithin(patience.minNanos(now), now.monotonicNanos())) {
-      refusal = "a leader was heard just now";
+      refusal = "the current leader is still active";
     } else if (refusal == null && insists) {
-      refusal = "the voter asks, too, and comes first by name";
+      refusal = "the voter is also a pre-candidate and has the lower node ID";
     }
     boolean granted = refusal == null;
     if (!granted) {
-      out.trace(new Trace.Noted("raft §9.6 no vote", from + " would get none: " + refusal));
+      out.trace(new Trace.Noted("raft §9.6 no vote", from + " is denied a pre-vote: " + refusal));
     }
     out.send(new Outgoing(from, new PreVoteReply(log.term(), question.term() + 1, granted)));
     if (insists) {
       out.send(new Outgoing(from, question())); // it may still have had a leader the first time
     } else if (asks && granted && yields) {
-      follow(null, from + " asks for votes, too", now, out);
+      follow(null, from + " is also a pre-candidate and has priority", now, out);
       restartTimer(now);
       out.expectLeader(from);
     }
@@ -321,7 +322,7 @@ public final class Elections {
   /** Returns why the election restriction (§5.4.1) forbids this vote, or null if it is allowed. */
   private @Nullable String logAgainst(long lastSlot, long lastTerm) {
     if (!state.headCertain()) {
-      return "the voter may have lost the end of its own log";
+      return "the voter may have lost its log tail";
     }
     if (log.isCoveredBy(lastSlot, lastTerm)) {
       return null;
@@ -339,14 +340,14 @@ public final class Elections {
   public void onPreVoteReply(NodeId from, PreVoteReply reply, Now now, Effects out) {
     Ballot asked = ballot;
     if (asked == null || state.phase() != Phase.PRE_CANDIDATE || reply.forTerm() != asked.term()) {
-      out.trace(new Trace.Ignored(from, reply.name(), "no such question is open"));
+      out.trace(new Trace.Ignored(from, reply.name(), "no matching pre-vote is in progress"));
       return;
     }
     asked.count(from, reply.granted());
     if (asked.won()) {
       startVote(false, now, out);
     } else if (asked.lost()) {
-      follow(null, "a majority would not vote for it", now, out);
+      follow(null, "lost the pre-vote", now, out);
     }
   }
 
@@ -377,13 +378,17 @@ public final class Elections {
    * Grants or rejects a vote in the current term (§5.2, §5.4.1), and replies once it is durable.
    */
   public void onRequestVote(NodeId from, RequestVote question, Now now, Effects out) {
-    Check.that(question.term() == log.term(), "vote for %s in %s", question.term(), log.term());
+    Check.that(
+        question.term() == log.term(),
+        "vote request for term %s handled in term %s",
+        question.term(),
+        log.term());
     NodeId given = log.votedFor();
     String refusal = logAgainst(question.lastSlot(), question.lastTerm());
     if (given != null && !given.equals(from)) {
-      refusal = "the vote of this term went to " + given;
+      refusal = "already voted in this term for " + given;
     } else if (state.leader() != null) {
-      refusal = "this term has a leader";
+      refusal = "this term already has a leader";
     } else if (leaseMayHold(question, now)) {
       refusal = "the previous leader may still hold a lease";
     }
@@ -393,7 +398,7 @@ public final class Elections {
       restartTimer(now);
       out.expectLeader(from);
     } else {
-      out.trace(new Trace.Noted("raft §5.2 no vote", from + " gets none: " + refusal));
+      out.trace(new Trace.Noted("raft §5.2 no vote", from + " is rejected: " + refusal));
     }
     log.release(new Outgoing(from, new VoteReply(log.term(), granted, question.nonce())));
   }
@@ -406,19 +411,24 @@ public final class Elections {
   public boolean onVoteReply(NodeId from, VoteReply reply, Now now, Effects out) {
     Ballot open = ballot;
     if (open == null || state.phase() != Phase.CANDIDATE) {
-      out.trace(new Trace.Ignored(from, reply.name(), "no election is open"));
+      out.trace(new Trace.Ignored(from, reply.name(), "no election is in progress"));
       return false;
     }
     if (reply.nonce() != 0 && reply.nonce() != nonce) {
       // This replica used the term before it lost its disk.
       // Rule: Count a vote only for the process that asked for it.
-      out.trace(new Trace.Ignored(from, reply.name(), "it answers a request of an earlier start"));
+      out.trace(
+          new Trace.Ignored(from, reply.name(), "reply to a request sent before the restart"));
       return false;
     }
-    Check.that(open.term() == log.term(), "ballot of %s in term %s", open.term(), log.term());
+    Check.that(
+        open.term() == log.term(),
+        "counting votes for term %s in term %s",
+        open.term(),
+        log.term());
     open.count(from, reply.granted());
     if (!open.won() && open.lost()) {
-      follow(null, "a majority did not vote for it", now, out);
+      follow(null, "lost the election", now, out);
     }
     return isWon();
   }
@@ -452,13 +462,13 @@ public final class Elections {
    * @return the replicas that voted for this one
    */
   public List<NodeId> lead(Effects out) {
-    Check.that(isWon(), "no election was won in term %s", log.term());
+    Check.that(isWon(), "cannot lead term %s without winning its election", log.term());
     Ballot won = Objects.requireNonNull(ballot);
     ballot = null;
     state.become(
         Phase.LEADER,
         state.self(),
-        won.transfer() ? "elected on request of the last leader" : "elected");
+        won.transfer() ? "elected after a leadership transfer" : "elected");
     announce(out);
     return won.granted();
   }

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   private static final String STOPPED =
-      "keep this replica stopped, and see 'A replica whose files are lost or damaged' in"
-          + " docs/operating.md";
+      "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte WHOLE = 1;
   private static final byte FORGETFUL = 2;
   private static final byte END_LOST = 1;
@@ -61,12 +60,12 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   public static HardState decode(byte[] bytes) {
     Check.that(
         bytes.length >= NAME_AT + Integer.BYTES && (bytes[0] == WHOLE || bytes[0] == FORGETFUL),
-        "term and vote are of an unknown format: " + STOPPED);
+        "the stored term and vote have an unknown format; " + STOPPED);
     int length = bytes[NAME_AT - 1];
     int end = NAME_AT + length + (bytes[0] == WHOLE ? 0 : 1);
     Check.that(
         bytes.length == end + Integer.BYTES && Checksums.endsWithCrc32c(bytes),
-        "term and vote are damaged: " + STOPPED);
+        "the stored term and vote are damaged; " + STOPPED);
     NodeId vote =
         length == 0 ? null : NodeId.of(new String(bytes, NAME_AT, length, StandardCharsets.UTF_8));
     Memory memory =

@@ -82,7 +82,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
 
   /** Advances to a later term and clears the vote. */
   public void enterTerm(long later) {
-    Check.that(later > term, "term %s is not after %s", later, term);
+    Check.that(later > term, "new term %s must be greater than current term %s", later, term);
     term = later;
     votedFor = null;
     hardStateChanged = true;
@@ -93,7 +93,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     NodeId before = votedFor;
     Check.that(
         before == null || before.equals(candidate),
-        "vote already given to %s, asked for %s",
+        "already voted for %s; cannot vote for %s in the same term",
         before == null ? candidate : before,
         candidate);
     if (before == null) {
@@ -192,7 +192,8 @@ public final class RaftLog implements SnapshotInstaller.Log {
 
   /** Appends an entry to the end of the log. */
   public void append(Entry entry) {
-    Check.that(entry.epoch() <= term, "entry of term %s in term %s", entry.epoch(), term);
+    Check.that(
+        entry.epoch() <= term, "cannot append an entry of term %s in term %s", entry.epoch(), term);
     entries.append(entry);
     countBytes(entry);
   }
@@ -211,7 +212,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   private void checkNotCommitted(long slot) {
     Check.that(
         slot > everCommitted(),
-        "truncation from %s reaches into what is committed, %s",
+        "cannot truncate from slot %s: the log is committed up to slot %s",
         slot,
         everCommitted());
   }
@@ -222,7 +223,11 @@ public final class RaftLog implements SnapshotInstaller.Log {
    * @param before the new end of the log
    */
   public void discardFrom(long slot, LogHead before) {
-    Check.that(before.slot() == slot - 1, "%s does not end before %s", before, slot);
+    Check.that(
+        before.slot() == slot - 1,
+        "new log head %s does not directly precede slot %s",
+        before,
+        slot);
     checkNotCommitted(slot);
     entries.endAt(before);
   }
@@ -231,7 +236,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   public void beginBehind(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > commit(),
-        "snapshot %s is not news, commit is %s",
+        "snapshot at slot %s is not ahead of commit slot %s",
         snapshot.slot(),
         commit());
     entries.beginBehind(snapshot);

@@ -88,7 +88,7 @@ public final class AppendHandler {
     long term = message.prevTerm();
     for (int i = 0; slot <= log.everCommitted(); i++) {
       if (log.contradicts(slot, term)) {
-        out.standAside(Forgotten.at(slot, log.termAt(slot), leader, "one of epoch " + term));
+        out.standAside(Forgotten.at(slot, log.termAt(slot), leader, "an entry of epoch " + term));
         return true;
       }
       if (i == message.entries().size()) {
@@ -122,7 +122,7 @@ public final class AppendHandler {
                     + log.last()
                     + " of term "
                     + log.termAt(slot)
-                    + " give way to term "
+                    + " are overwritten by term "
                     + entry.epoch()));
         log.truncateFrom(slot, entry.parentHash());
       }
@@ -137,14 +137,18 @@ public final class AppendHandler {
     ChainHash known = expected == null || !log.has(slot) ? null : log.hashAt(slot);
     Check.that(
         known == null || known.equals(expected),
-        "slot %s holds another entry of the same term than the leader's",
+        "the entry at slot %s has the same term as the leader's but a different hash",
         slot);
   }
 
   private void reject(NodeId from, Append message, Effects out) {
     long prev = message.prevSlot();
     // The leader of this term has everything that is committed (§5.4.3).
-    Check.that(prev > log.commit(), "leader lacks slot %s, committed is %s", prev, log.commit());
+    Check.that(
+        prev > log.commit(),
+        "the leader's log conflicts at slot %s, but the commit slot is %s",
+        prev,
+        log.commit());
     long hint = log.lastSlotWithTermAtMost(prev, message.prevTerm());
     send(
         from,

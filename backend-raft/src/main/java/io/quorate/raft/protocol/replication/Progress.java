@@ -106,7 +106,7 @@ public final class Progress extends Follower {
 
   /** Records that entries up to {@code lastSlot} were sent. */
   void sent(long lastSlot, long sizeBytes) {
-    Check.that(lastSlot >= next, "sent up to %s, next is %s", lastSlot, next);
+    Check.that(lastSlot >= next, "last sent slot %s is below next index %s", lastSlot, next);
     if (mode == Mode.PROBE) {
       probing = true;
       probeBytes = sizeBytes;

@@ -116,7 +116,7 @@ public final class Replicator {
       return built;
     }
     List<Entry> entries = log.read(from, log.last(), config.pipeline().appendBytesMax());
-    Check.that(!entries.isEmpty(), "no entry at %s in the window of the log", from);
+    Check.that(!entries.isEmpty(), "slot %s is not in the in-memory log window", from);
     Append message = message(entries, now);
     lastBuilt = message;
     return message;
@@ -176,7 +176,8 @@ public final class Replicator {
   /** Advances the follower's matchIndex and sends it further entries. */
   public void onAppendOk(Progress follower, AppendOk ok, Now now, Effects out) {
     // A follower acknowledges in our term only what we sent in our term, and we never truncate.
-    Check.that(ok.match() <= log.last(), "match %s beyond the end %s", ok.match(), log.last());
+    Check.that(
+        ok.match() <= log.last(), "match index %s exceeds last slot %s", ok.match(), log.last());
     follower.heard(now);
     follower.echoed(ok.round());
     follower.count(ok.match(), ok.votesLost());
@@ -208,7 +209,7 @@ public final class Replicator {
     if (stale) {
       out.trace(
           new Trace.Ignored(
-              follower.node(), reject.name(), "speaks of slot " + reject.prevSlot() + ", is late"));
+              follower.node(), reject.name(), "stale rejection of slot " + reject.prevSlot()));
       return;
     }
     // Back up further if our own entries at the hint have a later term than the follower's.
@@ -221,9 +222,9 @@ public final class Replicator {
         new Trace.Noted(
             "raft §5.3 conflict",
             follower.node()
-                + " disagrees at slot "
+                + " has a log mismatch at slot "
                 + reject.prevSlot()
-                + ", next try after slot "
+                + "; retrying after slot "
                 + (follower.next() - 1)));
     if (follower.next() <= log.last()) {
       replicateTo(follower, now, out);
@@ -263,7 +264,7 @@ public final class Replicator {
     SnapshotRef snapshot = log.snapshot();
     Check.that(
         snapshot != null && snapshot.slot() >= log.base().slot(),
-        "the log begins after %s and no snapshot covers that",
+        "the log is compacted up to slot %s, but no snapshot covers that slot",
         log.base().slot());
     if (snapshot == null) {
       return;
@@ -271,7 +272,7 @@ public final class Replicator {
     out.trace(
         new Trace.Noted(
             "raft §7 snapshot",
-            follower.node() + " needs slot " + follower.next() + ", is sent " + snapshot));
+            follower.node() + " needs slot " + follower.next() + "; sending " + snapshot));
     follower.sendSnapshot(snapshot, config.snapshots().chunkBytes(), now, out);
   }
 
@@ -306,7 +307,8 @@ public final class Replicator {
           new Outgoing(to, new SnapshotChunk(log.term(), snapshot, chunk.offset(), chunk.bytes())));
     } else if (read == SnapshotTransfer.Read.GONE) {
       SnapshotRef newest = log.snapshot();
-      out.trace(new Trace.Noted("raft §7 snapshot", snapshot + " is gone, newest is " + newest));
+      out.trace(
+          new Trace.Noted("raft §7 snapshot", snapshot + " was deleted; the newest is " + newest));
       if (newest != null && !newest.equals(snapshot)) {
         startSnapshot(follower, now, out);
       }

@@ -8,7 +8,7 @@ import java.util.List;
 /** A closed interval. */
 record Interval(long low, long high) {
   Interval {
-    Check.that(low <= high, "interval %s..%s", low, high);
+    Check.that(low <= high, "invalid interval %s..%s", low, high);
   }
 
   boolean has(long value) {

@@ -16,16 +16,16 @@ public record Quorums(int members, int replication, int viewChange) {
   public Quorums {
     if (replication < 1 || replication > members) {
       throw new IllegalArgumentException(
-          "quorate.vsr.replication-quorum must be from 1 to the "
+          "quorate.vsr.replication-quorum must be between 1 and "
               + members
-              + " members, was "
+              + " (the number of members), was "
               + replication);
     }
     if (viewChange > members || viewChange * 2 <= members) {
       throw new IllegalArgumentException(
           "quorate.vsr.view-change-quorum must be more than half of the "
               + members
-              + " members, and no more than all, was "
+              + " members and must not exceed their number, was "
               + viewChange);
     }
     if (replication + viewChange <= members) {
@@ -34,9 +34,9 @@ public record Quorums(int members, int replication, int viewChange) {
               + replication
               + ") and view-change-quorum ("
               + viewChange
-              + ") together must be more than the "
+              + ") must add up to more than the "
               + members
-              + " members, or a new view could miss what was committed");
+              + " members; otherwise a view change could lose committed ops");
     }
   }
 

@@ -45,7 +45,7 @@ public final class Incarnations {
 
   /** Records that this replica has learned from a quorum which view to resume in. */
   public void diskRegained() {
-    Check.that(diskLost, "no disk was lost");
+    Check.that(diskLost, "no disk loss recovery is in progress");
     diskLost = false;
     changed = true;
   }

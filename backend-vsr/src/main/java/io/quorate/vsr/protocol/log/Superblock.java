@@ -48,8 +48,7 @@ public record Superblock(
     List<Incarnation> incarnations,
     @Nullable GroupView members) {
   private static final String STOPPED =
-      "keep this replica stopped, and see 'A replica whose files are lost or damaged' in"
-          + " docs/operating.md";
+      "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
   private static final int MUTED = 1;
   private static final int TARGET = 2;
@@ -120,8 +119,8 @@ public record Superblock(
   public static Superblock decode(byte[] bytes) {
     Check.that(
         bytes.length >= TARGET_AT + Integer.BYTES && bytes[0] == FORMAT,
-        "the superblock is of an unknown format: " + STOPPED);
-    Check.that(Checksums.endsWithCrc32c(bytes), "the superblock is damaged: " + STOPPED);
+        "the superblock has an unknown format; " + STOPPED);
+    Check.that(Checksums.endsWithCrc32c(bytes), "the superblock is damaged; " + STOPPED);
     var in =
         new ByteReader<>(bytes, ByteReader.Errors.of("the superblock", InvariantViolation::new));
     in.skip(1);
@@ -129,7 +128,7 @@ public record Superblock(
     long configuration = in.getLong();
     Check.that(
         configuration == VsrMessage.CONFIGURATION,
-        "the superblock is of configuration epoch %s, this release knows %s",
+        "the superblock has configuration epoch %s, but this release supports only %s",
         configuration,
         VsrMessage.CONFIGURATION);
     Superblock decoded =
@@ -141,7 +140,10 @@ public record Superblock(
             (flags & DISK_LOST) != 0,
             (flags & INCARNATIONS) == 0 ? List.of() : readIncarnations(in),
             (flags & MEMBERS) == 0 ? null : GroupView.decode(in.getBytes()));
-    Check.that(in.remaining() == Integer.BYTES, "the superblock is of %s bytes", bytes.length);
+    Check.that(
+        in.remaining() == Integer.BYTES,
+        "the superblock has an unexpected length of %s bytes",
+        bytes.length);
     return decoded;
   }
 
@@ -152,7 +154,7 @@ public record Superblock(
     ChainHash hash = in.getHash();
     List<LogShape.Run> runs = new ArrayList<>();
     int count = in.getInt();
-    Check.that(count >= 0, "the superblock has %s runs", count);
+    Check.that(count >= 0, "the superblock has a negative run count: %s", count);
     for (int i = 0; i < count; i++) {
       runs.add(new LogShape.Run(in.getLong(), in.getLong()));
     }

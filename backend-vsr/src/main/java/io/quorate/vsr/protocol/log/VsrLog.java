@@ -93,7 +93,7 @@ public final class VsrLog implements ReplicaLog {
       boolean fits = aim.viewAt(last()) == viewAt(last());
       Check.that(
           fits || isSnapshot(last()),
-          "the log of view %s does not begin with what is here, up to %s",
+          "the log of view %s conflicts with the stored log at op %s",
           lastNormalView,
           last());
       target = fits ? aim.from(last()) : null;
@@ -112,7 +112,7 @@ public final class VsrLog implements ReplicaLog {
 
   /** Enters a later view; its log is not known yet. */
   public void enterView(long later) {
-    Check.that(later > view, "view %s is not after %s", later, view);
+    Check.that(later > view, "new view %s must be greater than current view %s", later, view);
     view = later;
     superblockChanged = true;
   }
@@ -253,7 +253,8 @@ public final class VsrLog implements ReplicaLog {
   /** Appends an entry to the end of the log. It must match the target, if there is one. */
   public void append(Entry entry) {
     LogShape aim = target;
-    Check.that(entry.epoch() <= view, "entry of view %s in view %s", entry.epoch(), view);
+    Check.that(
+        entry.epoch() <= view, "cannot append an entry of view %s in view %s", entry.epoch(), view);
     entries.append(entry);
     target = aim == null ? null : aim.behind(entry);
   }
@@ -277,10 +278,11 @@ public final class VsrLog implements ReplicaLog {
    * @param at the entry at {@code agreed} if it had to be read from disk, otherwise null
    */
   public void install(LogShape log, long agreed, @Nullable Entry at) {
-    Check.that(!isForgottenBy(log, agreed), "op %s and later ones were committed", agreed + 1);
+    Check.that(
+        !isForgottenBy(log, agreed), "cannot truncate committed ops starting at op %s", agreed + 1);
     Check.that(
         agreed >= commit() && agreed <= last() && log.has(agreed),
-        "agreed up to %s, commit is %s, last is %s",
+        "matching op %s is out of range (commit-number %s, last op %s)",
         agreed,
         commit(),
         last());
@@ -296,12 +298,12 @@ public final class VsrLog implements ReplicaLog {
     Entry end = at == null ? window().get(op) : at;
     SnapshotRef newest = snapshot();
     if (end != null) {
-      Check.that(end.slot() == op, "entry %s where %s was asked for", end.slot(), op);
+      Check.that(end.slot() == op, "loaded op %s, but expected op %s", end.slot(), op);
       entries.endAt(LogHead.of(end));
     } else if (isSnapshot(op) && newest != null) {
       entries.endAt(LogHead.behind(newest.base(), newest));
     } else {
-      Check.that(op == 0, "the entry at %s is not at hand", op);
+      Check.that(op == 0, "op %s is not in memory", op);
       entries.endAt(LogHead.behind(LogBase.EMPTY, null));
     }
   }
@@ -321,10 +323,11 @@ public final class VsrLog implements ReplicaLog {
    */
   public void beginBehind(SnapshotRef received, @Nullable LogShape log) {
     long slot = received.slot();
-    Check.that(slot > commit(), "snapshot at %s is not news, commit is %s", slot, commit());
+    Check.that(
+        slot > commit(), "snapshot at op %s is not ahead of commit-number %s", slot, commit());
     Check.that(
         log == null || !log.has(slot) || log.viewAt(slot) == received.epoch(),
-        "snapshot at %s of view %s is not of the log of the view",
+        "snapshot at op %s from view %s does not match the current view's log",
         slot,
         received.epoch());
     offer(received);

@@ -67,7 +67,7 @@ public final class Backup {
   public void acknowledge(NodeId primary) {
     Check.that(
         log.lastNormalView() == log.view(),
-        "log of view %s in view %s",
+        "cannot acknowledge with the log of view %s in view %s",
         log.lastNormalView(),
         log.view());
     if (!log.muted()) {

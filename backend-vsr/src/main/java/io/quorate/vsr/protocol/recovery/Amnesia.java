@@ -91,7 +91,8 @@ public final class Amnesia {
         state.status() == Status.PRIMARY
             || (state.status() == Status.BACKUP && log.lastNormalView() == log.view());
     if (!healthy || log.muted()) {
-      out.trace(new Trace.Ignored(from, question.name(), "it is not in normal operation itself"));
+      out.trace(
+          new Trace.Ignored(from, question.name(), "this replica is not in normal operation"));
       return false;
     }
     Incarnation asking = new Incarnation(from, question.incarnation(), question.nonce());
@@ -119,7 +120,8 @@ public final class Amnesia {
    */
   public boolean onResponse(NodeId from, RecoveryResponse answer, Effects out) {
     if (!incarnations.diskLost() || answer.nonce() != nonce) {
-      out.trace(new Trace.Ignored(from, answer.name(), "it answers no question of this start"));
+      out.trace(
+          new Trace.Ignored(from, answer.name(), "no matching request since the last restart"));
       return false;
     }
     if (!answer.granted()) {
@@ -143,14 +145,14 @@ public final class Amnesia {
     }
     Check.that(
         incarnations.numberOf(group.self()) == number,
-        "incarnation %s is known, this is %s",
+        "recorded incarnation %s differs from requested incarnation %s",
         incarnations.numberOf(group.self()),
         number);
     incarnations.diskRegained();
     out.trace(
         new Trace.Noted(
             "vsr §4.3 recovery",
-            "as incarnation " + number + " it goes on in view " + log.view() + " or later"));
+            "incarnation " + number + " resumes in view " + log.view() + " or later"));
     return true;
   }
 
@@ -162,7 +164,7 @@ public final class Amnesia {
     answers.forEach((node, answer) -> told.put(node, answer.incarnations()));
     for (NodeId node : Incarnation.outdated(told)) {
       answers.remove(node);
-      out.trace(new Trace.Ignored(node, "RecoveryResponse", "it has lost its disk since"));
+      out.trace(new Trace.Ignored(node, "RecoveryResponse", "the sender has since lost its disk"));
     }
   }
 
@@ -181,14 +183,14 @@ public final class Amnesia {
 
   /** Describes what recovery is waiting for, for status reports. */
   public String reason() {
-    StringBuilder text = new StringBuilder("its disk was lost: it takes part in nothing until ");
+    StringBuilder text = new StringBuilder("the disk was lost; excluded from quorums until ");
     text.append(group.quorums().viewChange()).append(" of ");
     text.append(String.join(", ", group.otherVoters().stream().map(NodeId::value).toList()));
-    text.append(" have answered in normal operation, the primary among them; so far ");
+    text.append(" reply in normal operation, including the primary; replies so far: ");
     if (answers.isEmpty()) {
-      return text.append("none has").toString();
+      return text.append("none").toString();
     }
     text.append(String.join(", ", answers.keySet().stream().map(NodeId::value).toList()));
-    return text.append(answers.size() == 1 ? " has" : " have").toString();
+    return text.toString();
   }
 }

@@ -34,7 +34,7 @@ public final class HeadRecovery {
    * @param nonce a random nonzero value, so that replies from before this start are ignored
    */
   public HeadRecovery(VsrLog log, long nonce, long repeatNanos) {
-    Check.that(nonce != 0, "0 stands for no question");
+    Check.that(nonce != 0, "the nonce must not be 0");
     this.log = log;
     this.nonce = nonce;
     this.repeatNanos = repeatNanos;
@@ -89,7 +89,7 @@ public final class HeadRecovery {
       return false;
     }
     log.mute(false);
-    out.trace(new Trace.Noted("vsr repair", "has the primary's log up to op " + goal + " again"));
+    out.trace(new Trace.Noted("vsr repair", "recovered the primary's log up to op " + goal));
     return true;
   }
 }

@@ -155,7 +155,7 @@ public final class Missing {
     }
     Check.that(
         entry.parentHash().equals(log.lastHash()),
-        "%s does not continue the log of the view, which ends with %s",
+        "%s does not link to the last entry of the log, whose hash is %s",
         entry,
         log.lastHash());
     log.append(entry);

@@ -58,9 +58,7 @@ public final class OpRepair {
     }
     if (!log.faulty().isEmpty()) {
       askAtNanos = now.monotonicNanos();
-      out.trace(
-          new Trace.Noted(
-              "vsr damage", log.faulty().size() + " ops of its log are damaged on its disk"));
+      out.trace(new Trace.Noted("vsr damage", log.faulty().size() + " ops are corrupt on disk"));
     }
   }
 

@@ -43,7 +43,7 @@ public final class SnapshotIntake {
   public boolean onChunk(NodeId from, StateChunk chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();
     if (!isNews(snapshot, applied)) {
-      out.trace(new Trace.Ignored(from, chunk.name(), "its ops are known already"));
+      out.trace(new Trace.Ignored(from, chunk.name(), "the log already covers this snapshot"));
       return false;
     }
     receiver.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), out);

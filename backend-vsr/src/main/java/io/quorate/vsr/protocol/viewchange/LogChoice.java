@@ -41,7 +41,7 @@ public final class LogChoice {
   public static Verdict choose(List<DoViewChange> changes, Quorums quorums) {
     Check.that(
         changes.size() >= quorums.viewChange(),
-        "%s logs to choose from, %s are needed",
+        "received %s DoViewChange messages, but the quorum is %s",
         changes.size(),
         quorums.viewChange());
     List<DoViewChange> canon = ofLatestNormalView(changes);
@@ -52,7 +52,11 @@ public final class LogChoice {
     }
     // A replication quorum acknowledged each committed op. It intersects every view-change quorum,
     // so the op is in the log of every later view.
-    Check.that(log.op() >= commit, "the chosen log ends at %s, committed is %s", log.op(), commit);
+    Check.that(
+        log.op() >= commit,
+        "the selected log ends at op %s, but op %s is committed",
+        log.op(),
+        commit);
     for (long op = firstInDoubt(changes, log, commit); op <= log.op(); op++) {
       long view = log.viewAt(op);
       int denials = 0;

@@ -80,7 +80,7 @@ final class LogGathering {
             && !log.muted()
             && (chosen || log.lastNormalView() < log.view());
     if (!gathering) {
-      out.trace(new Trace.Ignored(from, change.name(), "it gathers no logs of this view"));
+      out.trace(new Trace.Ignored(from, change.name(), "not collecting logs for this view"));
       return false;
     }
     logs.put(from, change);
@@ -108,7 +108,7 @@ final class LogGathering {
     logs.forEach((node, change) -> told.put(node, change.incarnations()));
     for (NodeId node : Incarnation.outdated(told)) {
       logs.remove(node);
-      out.trace(new Trace.Ignored(node, "DoViewChange", "it has lost its disk since"));
+      out.trace(new Trace.Ignored(node, "DoViewChange", "the sender has since lost its disk"));
     }
   }
 
@@ -131,11 +131,11 @@ final class LogGathering {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 wait",
-                "nobody can give op "
+                "no intact copy of op "
                     + undecided.op()
-                    + " of view "
+                    + " for view "
                     + log.view()
-                    + ", and too few deny it"));
+                    + ", and too few nacks to discard it"));
         yield true;
       }
       case LogChoice.Chosen choice -> take(choice, out);
@@ -155,7 +155,7 @@ final class LogGathering {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 forfeit",
-                "the log of view " + log.view() + " begins behind op " + choice.log().base()));
+                "the log of view " + log.view() + " starts after op " + choice.log().base()));
         gaveUp = true;
         return false;
       }

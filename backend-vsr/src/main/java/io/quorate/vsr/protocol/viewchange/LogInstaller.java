@@ -67,7 +67,7 @@ final class LogInstaller {
       return false;
     }
     long op = Math.max(agreed + 1, log.base().slot() + 1);
-    String there = chosen.has(op) ? "one of epoch " + chosen.viewAt(op) : "none";
+    String there = chosen.has(op) ? "an entry of epoch " + chosen.viewAt(op) : "none";
     out.standAside(Forgotten.at(op, log.viewAt(op), primary, there));
     return true;
   }
@@ -81,7 +81,7 @@ final class LogInstaller {
                   + (agreed + 1)
                   + ".."
                   + log.last()
-                  + " give way to the log of view "
+                  + " are overwritten by the log of view "
                   + log.view()));
     }
   }

@@ -77,10 +77,10 @@ public final class ViewChange {
           mutedStatus(),
           null,
           log.incarnations().diskLost()
-              ? "its disk was lost; it takes part in nothing until enough others have told it where"
-                  + " the group is"
-              : "entries at the end of the log may be lost; it takes part"
-                  + " in nothing until a primary has told it the end");
+              ? "the disk was lost; excluded from quorums until enough peers report the current"
+                  + " view"
+              : "the log tail may have been lost; excluded from quorums until a primary sends its"
+                  + " log");
       announce(out);
     } else if (log.lastNormalView() < log.view()) {
       state.become(Status.VIEW_CHANGE, null, "restarted during a view change");
@@ -118,7 +118,7 @@ public final class ViewChange {
     long nowNanos = now.monotonicNanos();
     long later = promise.viewToEnter(now);
     if (later != 0) {
-      enter(later, "others are in view " + later, now, out);
+      enter(later, "a peer is in view " + later, now, out);
     }
     if (state.status() == Status.BACKUP) {
       watch.allowForOversleeping(now);
@@ -128,7 +128,7 @@ public final class ViewChange {
       if (!log.muted() && group.votes(group.self())) {
         out.trace(
             new Trace.Noted(
-                "vsr §4.2 view change", "heard no primary of view " + log.view() + " in time"));
+                "vsr §4.2 view change", "timed out waiting for the primary of view " + log.view()));
         propose(Math.max(campaign, log.view() + 1), now, out);
       }
     }
@@ -163,7 +163,11 @@ public final class ViewChange {
 
   /** Sends StartViewChange, and enters the view if a quorum has voted for it (VRR §4.2 step 1). */
   public void propose(long view, Now now, Effects out) {
-    Check.that(view > log.view(), "view %s is proposed in view %s", view, log.view());
+    Check.that(
+        view > log.view(),
+        "proposed view %s must be greater than current view %s",
+        view,
+        log.view());
     campaign = view;
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     // A primary gives up its lease before it yields.
@@ -190,11 +194,11 @@ public final class ViewChange {
   /** Handles another replica's vote for a later view. Rule: Vote without changing the view. */
   public void onStartViewChange(NodeId from, StartViewChange vote, Now now, Effects out) {
     if (log.muted()) {
-      out.trace(new Trace.Ignored(from, vote.name(), "the end of its own log is not certain"));
+      out.trace(new Trace.Ignored(from, vote.name(), "the local log tail may have been lost"));
       return;
     }
     if (!group.votes(from) || !group.votes(group.self())) {
-      out.trace(new Trace.Ignored(from, vote.name(), "a learner has no vote"));
+      out.trace(new Trace.Ignored(from, vote.name(), "learners do not vote"));
       return;
     }
     votes.record(from, vote.proposed(), now.monotonicNanos());
@@ -211,7 +215,7 @@ public final class ViewChange {
   private void enterIfAgreed(Now now, Effects out) {
     if (campaign > log.view()
         && 1 + votes.count(campaign, now.monotonicNanos()) >= group.quorums().viewChange()) {
-      enter(campaign, "a quorum asked for view " + campaign, now, out);
+      enter(campaign, "a quorum voted for view " + campaign, now, out);
     }
   }
 
@@ -246,7 +250,10 @@ public final class ViewChange {
    */
   public void hearPrimary(NodeId from, long pauseNanos, Now now, Effects out) {
     Check.that(
-        from.equals(group.primaryOf(log.view())), "%s is not primary of view %s", from, log.view());
+        from.equals(group.primaryOf(log.view())),
+        "%s is not the primary of view %s",
+        from,
+        log.view());
     withdraw();
     promise.renew(now);
     if (state.status() == Status.BACKUP) {
@@ -254,7 +261,7 @@ public final class ViewChange {
     }
     watch.hear(log.view(), pauseNanos, now);
     if (!from.equals(state.primary())) {
-      state.become(state.status(), from, "heard the primary of view " + log.view());
+      state.become(state.status(), from, "discovered the primary of view " + log.view());
       announce(out);
     }
   }
@@ -338,12 +345,12 @@ public final class ViewChange {
 
   /** Becomes primary. */
   public void lead(Now now, Effects out) {
-    Check.that(mayLead(), "view %s may not be led yet", log.view());
+    Check.that(mayLead(), "not ready to become the primary of view %s", log.view());
     resendNanos = Long.MAX_VALUE;
     withdraw();
     watch.succeed();
     gathering.end();
-    state.become(Status.PRIMARY, group.self(), "has the log of view " + log.view());
+    state.become(Status.PRIMARY, group.self(), "installed the log of view " + log.view());
     announce(out);
   }
 

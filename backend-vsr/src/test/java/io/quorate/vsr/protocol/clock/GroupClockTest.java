@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Now;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Consensus time follows what a majority of clocks agree on. */
+/** Tests that consensus time follows a majority of the wall clocks. */
 final class GroupClockTest {
   private static final long MILLI = 1_000_000;
   private static final long WALL = 1_700_000_000_000_000_000L;

@@ -20,7 +20,7 @@ class TermsTest {
   private static final Configuration FOUNDERS =
       Configuration.ofVoters(List.of(SELF, NodeId.of("b"), NodeId.of("c")));
 
-  @Test // as an earlier release left a group that it restored from a backup of two days
+  @Test // An earlier release wrote such a view when it restored a two-day-old backup.
   void foundersThatStartInALaterTermAcceptItsViews() {
     VsrLog log = new VsrLog(FOUNDERS, 1 << 20);
     LogBase base = LogBase.EMPTY;
@@ -31,7 +31,9 @@ class TermsTest {
 
     assertThat(group.compareTerm(1_764_003)).isZero();
     assertThat(group.compareTerm(2_000_000)).isPositive();
-    assertThat(log.members().slot()).as("replicas without a view can be told").isPositive();
+    assertThat(log.members().slot())
+        .as("the configuration can be sent to new replicas")
+        .isPositive();
   }
 
   @Test

@@ -45,7 +45,7 @@ final class SuperblockTest {
     }
   }
 
-  @Test // what version 1 wrote is still read, and still written
+  @Test // The encoding must stay identical to that of version 1.
   void oldBytesStillDecode() {
     String muted = "010100000000000000000700000000000000040000000000000071d8ed27";
     String withTarget =

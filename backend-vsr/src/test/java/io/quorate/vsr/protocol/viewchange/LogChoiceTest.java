@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The log of a new view (VRR §4.2 step 3), first by hand, then for every small history. */
+/** Tests log selection (VRR §4.2 step 3) with examples, and exhaustively for small histories. */
 final class LogChoiceTest {
   private static final Quorums THREE = Quorums.of(3, 0, 0);
   private static final long VIEW = 9;
@@ -44,7 +44,7 @@ final class LogChoiceTest {
         VIEW, whole.lastNormalView(), whole.commit(), whole.log(), bodies, List.of());
   }
 
-  @Test // the latest normal view decides, however short its log is
+  @Test // The log with the highest last normal view wins, even if it is shorter.
   void neverByLengthBeforeView() {
     DoViewChange longer = change(1, 0, log(0, 1, 1, 1, 1, 1));
     DoViewChange later = change(2, 1, log(0, 1, 2));
@@ -52,7 +52,7 @@ final class LogChoiceTest {
         .isEqualTo(new Chosen(log(0, 1, 2), 1));
   }
 
-  @Test // of one view, the longest log
+  @Test
   void theLongestOfTheView() {
     DoViewChange shorter = change(2, 1, log(0, 1, 2));
     DoViewChange longer = change(2, 1, log(0, 1, 2, 2, 2));
@@ -60,7 +60,7 @@ final class LogChoiceTest {
         .isEqualTo(new Chosen(longer.log(), 1));
   }
 
-  @Test // commit is the highest that anybody knows of, of whatever view
+  @Test // The highest commit-number wins, regardless of its sender's last normal view.
   void commitIsTheHighestOfAll() {
     DoViewChange knows = change(1, 2, log(0, 1, 1));
     DoViewChange later = change(2, 0, log(0, 1, 1, 2));
@@ -68,7 +68,7 @@ final class LogChoiceTest {
         .isEqualTo(new Chosen(later.log(), 2));
   }
 
-  @Test // an op whose body nobody wrote, and enough deny it
+  @Test // No replica stores the op, and a quorum nacks it.
   void whatEnoughDenyIsCut() {
     DoViewChange names = bodies(change(2, 1, log(0, 1, 2, 2)), 1);
     DoViewChange without = change(1, 1, log(0, 1));
@@ -76,7 +76,7 @@ final class LogChoiceTest {
         .isEqualTo(new Chosen(log(0, 1), 1));
   }
 
-  @Test // a corrupt op never counts as a denial
+  @Test
   void aFaultyOpIsNeverDenied() {
     DoViewChange damaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
     DoViewChange without = change(2, 1, log(0, 1));
@@ -85,7 +85,7 @@ final class LogChoiceTest {
     assertThat(LogChoice.choose(List.of(damaged, alsoDamaged), THREE)).isEqualTo(new Undecided(2));
   }
 
-  @Test // one whole copy is enough, of whatever view its holder is
+  @Test // One intact copy is enough, regardless of its holder's last normal view.
   void aFaultyOpIsMendedFromAnEarlierView() {
     DoViewChange damaged = faulty(change(3, 1, log(0, 1, 2)), 2L);
     DoViewChange whole = change(2, 1, log(0, 1, 2));
@@ -93,7 +93,7 @@ final class LogChoiceTest {
         .isEqualTo(new Chosen(log(0, 1, 2), 1));
   }
 
-  @Test // two logs of one view that differ: something that must not be has happened
+  @Test // Conflicting logs within one view indicate a safety violation.
   void aForkWithinAViewHalts() {
     DoViewChange one = change(2, 0, log(0, 1, 1));
     DoViewChange other = change(2, 0, log(0, 1, 2));
@@ -102,7 +102,7 @@ final class LogChoiceTest {
         .hasMessageContaining("differ");
   }
 
-  @Test // what was committed is missing: rather no view at all
+  @Test // Halting is safer than starting a view without a committed op.
   void aLogWithoutWhatWasCommittedHalts() {
     DoViewChange knows = change(1, 3, log(0, 1, 1, 1));
     DoViewChange later = change(2, 0, log(0, 1, 2));
@@ -111,7 +111,7 @@ final class LogChoiceTest {
         .hasMessageContaining("committed");
   }
 
-  @Test // with q_r = 2 of 4, three must deny
+  @Test // With a replication quorum of 2 out of 4, three nacks are required.
   void theDenialQuorumFollowsTheReplicationQuorum() {
     Quorums four = Quorums.of(4, 2, 3);
     assertThat(four.nack()).isEqualTo(3);
@@ -125,10 +125,10 @@ final class LogChoiceTest {
   }
 
   /**
-   * Every history of three replicas over two views and up to two ops: view 1 with primary b spreads
-   * ops in order; view 2 is led by c with the log of any quorum; in each view, each replica has
-   * some beginning of the view's log, and each copy may be damaged. Whatever quorum then chooses,
-   * every op that a quorum had acknowledged in its view is kept or waited for.
+   * Enumerates all histories of three replicas (a, b, c), two views and up to two ops. Primary b
+   * replicates ops in view 1, and c starts view 2 with the log of any quorum. Each replica has a
+   * prefix of its view's log, and any copy may be corrupt. For every view-change quorum, the
+   * selection must keep or wait for each op that a quorum acknowledged in one view.
    */
   @Test
   void nothingAcknowledgedByAQuorumIsEverCut() {
@@ -138,11 +138,11 @@ final class LogChoiceTest {
       histories(inOne, checked);
     }
     assertThat(checked[0]).isGreaterThan(10_000);
-    assertThat(checked[1]).isPositive(); // some wait
-    assertThat(checked[2]).isPositive(); // some cut
+    assertThat(checked[1]).isPositive(); // some selections were undecided
+    assertThat(checked[2]).isPositive(); // some selections truncated the log
   }
 
-  /** After view 1, c may begin view 2 with b's log or not; a and b join it, or stay in view 1. */
+  /** Enumerates view 2: c starts it with a or b, and each of them joins it or stays in view 1. */
   private static void histories(int[] inOne, long[] checked) {
     int committedInOne = second(inOne);
     for (int with = 0; with < 2; with++) {
@@ -191,7 +191,7 @@ final class LogChoiceTest {
     }
     int committed = Math.max(committedInOne, second(acknowledged));
     if (committedInOne > begins) {
-      return; // view 2 would have lost it: not a history of this protocol
+      return; // impossible history: view 2 would have lost a committed op
     }
     for (int damaged = 0; damaged < 64; damaged++) {
       for (int absent = -1; absent < 3; absent++) {

@@ -67,7 +67,7 @@ class KilledReplicasTest extends KilledReplicas {
 
   @Test
   void aLeaderThatIsToStopHandsOver() {
-    assertThat(terminateLeader(failoverMax())).contains("on request of the last leader");
+    assertThat(terminateLeader(failoverMax())).contains("after a leadership transfer");
   }
 
   @Test
