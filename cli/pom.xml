@@ -112,8 +112,8 @@
 
   <build>
     <plugins>
-      <!-- Copies of the protocols whose rules can be left out, where only "sim" with "without" finds
-           them. A text that is no longer in the sources fails the build here. -->
+      <!-- Generates protocol classes whose rules can be disabled. Only the "without" option of "sim"
+           loads them. The build fails if a patch no longer matches the sources. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -139,8 +139,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The distribution that ./quorate runs: all jars in target/quorate/lib, ours last, so that its
-           time stamp says that the folder is complete. -->
+      <!-- The distribution that ./quorate runs: all jars in target/quorate/lib, with the CLI jar
+           last, so that its timestamp marks the directory as complete. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -182,7 +182,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- What compare sets beside us, apart from our class path. -->
+      <!-- Third-party libraries for "compare", kept off the main class path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
@@ -212,7 +212,7 @@
           <forceCreation>true</forceCreation>
         </configuration>
       </plugin>
-      <!-- The same for machines without sources and Maven: target/quorate-VERSION.tar.gz. -->
+      <!-- The distribution for machines without sources and Maven: target/quorate-VERSION.tar.gz. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

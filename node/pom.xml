@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.quorate.node</module.name>
-    <!-- As in Turkey, where the capital of i is no I. -->
+    <!-- The Turkish locale exposes locale-dependent case conversions. -->
     <test.language>-Duser.language=tr -Duser.country=TR</test.language>
   </properties>
 

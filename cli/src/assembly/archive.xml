@@ -15,7 +15,7 @@
     <file>
       <source>${root.dir}/LICENSE</source>
     </file>
-    <!-- Where the launcher looks for it is how it knows that there are no sources. -->
+    <!-- The launcher recognizes an unpacked archive by this file. -->
     <file>
       <source>${root.dir}/build/jdk.sh</source>
       <outputDirectory>lib</outputDirectory>
@@ -26,7 +26,7 @@
       <directory>${project.basedir}/src/dist</directory>
       <outputDirectory>.</outputDirectory>
     </fileSet>
-    <!-- Built before this module when all are, as for a release. -->
+    <!-- A full build, such as a release, builds the lab page before this module. -->
     <fileSet>
       <directory>${root.dir}/lab/page/target/web</directory>
       <outputDirectory>lab</outputDirectory>

@@ -1,5 +1,5 @@
-<!-- Quiet unless asked: serve sets both properties as its configuration says, and -Dquorate.log=DEBUG
-     does it for any command. -->
+<!-- Logging is off by default. "serve" sets the level and format from its configuration, and
+     -Dquorate.log=DEBUG enables logging for any command. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="text" class="ch.qos.logback.core.ConsoleAppender">

@@ -25,10 +25,10 @@ import picocli.CommandLine.IVersionProvider;
 /** The {@code quorate} command. */
 @Command(
     name = "quorate",
-    description = "Replicated state machines with a choice of consensus.",
+    description = "Runs and manages replicated state machines on Raft, VSR, Paxos or S3.",
     footer = {
       "",
-      "Exit codes: 0 fine, 1 ran and failed, 2 wrong use or configuration.",
+      "Exit status: 0 success, 1 failure, 2 usage or configuration error.",
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },
     versionProvider = Main.Version.class,

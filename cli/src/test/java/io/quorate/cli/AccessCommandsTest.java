@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the commands say to those who may, and to those who may not. */
+/** Tests the commands with authorized and unauthorized clients. */
 class AccessCommandsTest {
   private static RunningGroup group;
 
@@ -64,7 +64,7 @@ class AccessCommandsTest {
     assertThat(transfer.err())
         .isEqualTo(
             "quorate: shop may not operate group orders. Add this name to quorate.access.operate"
-                + " (it was surely not applied)\n");
+                + " (it was not applied)\n");
     CommandRun backup =
         run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString());
     assertThat(backup.code()).isEqualTo(1);
@@ -83,7 +83,7 @@ class AccessCommandsTest {
     assertThat(put.code()).isEqualTo(1);
     assertThat(put.err())
         .startsWith("quorate: a client without a token may not write to group orders. Pass a token")
-        .endsWith("(it was surely not applied)\n");
+        .endsWith("(it was not applied)\n");
     CommandRun status = run("", "status");
     assertThat(status.code()).isEqualTo(1);
     assertThat(status.out()).contains("refused: a client without a token may not read from group");

@@ -5,7 +5,7 @@ package io.quorate.cli;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/** What a command came to. */
+/** The exit status and output of a command. */
 public record CommandRun(int code, String out, String err) {
 
   /** Runs a command in this process. */

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code serve} and {@code inspect} say about files that are whole, foreign or damaged. */
+/**
+ * Tests {@code serve} and {@code inspect} on data that is intact, damaged or from another group.
+ */
 class DataDirectoryTest {
   private static final NodeId N1 = NodeId.of("n1");
 
@@ -70,7 +72,7 @@ class DataDirectoryTest {
     assertThat(after.out()).contains(found);
   }
 
-  /** Flips bytes in the middle of the log, long synced. */
+  /** Corrupts bytes in the middle of the log, which has already been synced. */
   private static void damage(Path directory, String ending) throws IOException {
     List<Path> logs;
     try (Stream<Path> all = Files.walk(directory)) {
@@ -78,7 +80,7 @@ class DataDirectoryTest {
     }
     assertThat(logs).hasSize(1);
     byte[] bytes = Files.readAllBytes(logs.get(0));
-    for (int i = 2000; i < 3200; i++) { // more than a record, so that one begins in it
+    for (int i = 2000; i < 3200; i++) { // longer than a record, so it includes a record header
       bytes[i] ^= 0x55;
     }
     Files.write(logs.get(0), bytes);

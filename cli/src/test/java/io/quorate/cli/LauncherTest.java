@@ -31,11 +31,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The script {@code ./quorate}, in a copy of the source tree that holds nothing else, and mostly
- * with JDKs that only print what they are started with.
+ * Tests the {@code ./quorate} script in a minimal source tree. Most tests use fake JDKs that print
+ * their arguments.
  */
 final class LauncherTest {
-  /** Of a process that does next to nothing. */
+  /** The time limit for one run of the launcher. */
   private static final int PATIENCE_SECONDS = 60;
 
   private static final Instant BUILT = Instant.parse("2026-01-01T00:00:00Z");
@@ -44,12 +44,12 @@ final class LauncherTest {
   private Path tree;
   private Path home;
 
-  /** First on the path, with a java that links to a JDK. */
+  /** The first directory on the PATH. Its {@code java} is a link into a JDK. */
   private Path bin;
 
   private final Map<String, String> environment = new TreeMap<>();
 
-  /** Blanks in a path are legal, too. */
+  /** Creates the source tree under a path that contains a space. */
   @BeforeEach
   void aTree() throws IOException {
     folder = folder.toRealPath();
@@ -60,7 +60,7 @@ final class LauncherTest {
     Files.copy(root.resolve("quorate"), tree.resolve("quorate"));
     Files.createDirectories(tree.resolve("build"));
     Path search = Files.copy(root.resolve("build/jdk.sh"), tree.resolve("build/jdk.sh"));
-    // The JDKs of this machine are none of the test's business.
+    // Hide the JDKs that are installed on this machine.
     Files.writeString(
         search, "\nusual_folders() { folders=(\"$HOME\"/.jdks/*); }\n", StandardOpenOption.APPEND);
     Files.createDirectories(distribution().resolve("lib"));
@@ -79,7 +79,7 @@ final class LauncherTest {
     return distribution().resolve("lib/quorate-cli-0.jar");
   }
 
-  /** A JDK that prints its own folder and then its arguments, a line each. */
+  /** Creates a fake JDK that prints its name and then its arguments, one per line. */
   private Path jdk(String name, String version) throws IOException {
     Path jdk = folder.resolve(name);
     Files.createDirectories(jdk.resolve("bin"));
@@ -126,9 +126,9 @@ final class LauncherTest {
     Files.createSymbolicLink(java, bin.relativize(jdk.resolve("bin/java")));
   }
 
-  /** What the script, or whatever it started, printed and returned. */
+  /** The exit status and output of the launcher. */
   private record Run(int code, List<String> out, List<String> err) {
-    /** What follows the name of the class that is started. */
+    /** Returns the arguments after the main class. */
     List<String> arguments() {
       return out.subList(out.indexOf("io.quorate.cli.Main") + 1, out.size());
     }
@@ -170,8 +170,8 @@ final class LauncherTest {
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
         .containsExactly(
-            "quorate: needs a JDK 21 or newer and found none: install one (for example Temurin"
-                + " 25) and set JAVA_HOME to its folder");
+            "quorate: no JDK 21 or newer found. Install one, such as Temurin 25, and set"
+                + " JAVA_HOME");
   }
 
   @ParameterizedTest
@@ -193,12 +193,12 @@ final class LauncherTest {
     assertThat(quorate().out()).first().isEqualTo("path");
     environment.put("JAVA_HOME", jdk("java home", "23").toString());
     assertThat(quorate().out()).first().isEqualTo("java home");
-    // A JRE cannot build.
+    // A JRE is skipped, because it cannot compile the sources.
     Files.delete(folder.resolve("java home/bin/javac"));
     assertThat(quorate().out()).first().isEqualTo("path");
   }
 
-  /** Without one Java knows no letter beyond ASCII in names of files, as under cron and systemd. */
+  /** Without a locale, as under cron and systemd, Java supports only ASCII file names. */
   @ParameterizedTest
   @CsvSource({
     "'', '', C.UTF-8",
@@ -218,7 +218,7 @@ final class LauncherTest {
     assertThat(quorate("serve").out()).containsExactly(found);
   }
 
-  /** As in some containers and services. */
+  /** Some containers and services do not set HOME. */
   @Test
   void withoutAHomeItStillLooks() throws IOException {
     Path search = Path.of(System.getProperty("quorate.root"), "build/jdk.sh");
@@ -272,7 +272,7 @@ final class LauncherTest {
         .noneMatch(flag -> flag.contains("TrimNativeHeap"));
   }
 
-  /** Random addresses protect what listens to others, and slow down the death of a process. */
+  /** Address randomization protects servers, but makes a killed process slower to exit. */
   @Test
   void onlyAComparisonHasItsClassesAtAFixedAddress() throws IOException {
     onPath(jdk("path", "25"));
@@ -283,7 +283,7 @@ final class LauncherTest {
     assertThat(quorate("serve").out()).doesNotContain(fixed);
   }
 
-  /** In a large heap the first collection, which is the longest, comes in the middle of a run. */
+  /** With a large heap, the first and longest GC pause falls in the middle of a run. */
   @Test
   void onlyReplicasThatShareAHeapBeginWithALargeOne() throws IOException {
     onPath(jdk("path", "25"));
@@ -336,7 +336,7 @@ final class LauncherTest {
     }
   }
 
-  /** With the JDK of this test and the classes that it tests. */
+  /** Uses the real JDK and the classes under test. */
   @Test
   void theVersionIsToldThroughALinkFromAnotherDirectory() throws IOException {
     Manifest manifest = new Manifest();
@@ -388,7 +388,7 @@ final class LauncherTest {
     for (String each : List.of("compare", "status")) {
       assertThat(quorate(each).out()).as(each).contains(read).doesNotContain(written);
     }
-    // Of classes that are no more: what is built since then counts.
+    // An archive that is older than the jar is stale and must be rewritten.
     Files.setLastModifiedTime(archive, FileTime.from(BUILT.minusSeconds(1)));
     assertThat(quorate("compare").out()).contains(written).doesNotContain(read);
     assertThat(quorate("status").out()).doesNotContain(written, read);
@@ -443,7 +443,7 @@ final class LauncherTest {
     assertThat(run.out()).startsWith("jre").contains(lib + "/*");
     Files.delete(jar);
     assertThat(run(home, script.toString(), "status").err())
-        .containsExactly("quorate: " + lib + " is not complete: unpack the archive once more");
+        .containsExactly("quorate: " + lib + " is incomplete. Unpack the archive again");
   }
 
   @Test

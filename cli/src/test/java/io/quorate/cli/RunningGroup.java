@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Three replicas of the key-value service in this process, with their real parts. */
+/** Three in-process replicas of the key-value store, with real network and storage. */
 public final class RunningGroup implements AutoCloseable {
   private final Path config;
   private final SortedMap<NodeId, QuorateNode> nodes = new TreeMap<>();
@@ -31,11 +31,7 @@ public final class RunningGroup implements AutoCloseable {
     this(folder, "raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }");
   }
 
-  /**
-   * A group of another protocol.
-   *
-   * @param settings its name and its section
-   */
+  /** Starts a group from a backend's configuration section, such as {@code vsr {}}. */
   public RunningGroup(Path folder, String settings) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -76,9 +72,7 @@ public final class RunningGroup implements AutoCloseable {
     nodes.put(node, QuorateNode.start(QuorateConfig.load(config, node), new KvStateMachine()));
   }
 
-  /**
-   * Starts a replica that waits to be taken in; returns {@code name=address}, as commands want it.
-   */
+  /** Starts a joining replica and returns its {@code name=address} for {@code admin add}. */
   public String join(String name) throws IOException {
     String address = FreePorts.address();
     NodeId node = NodeId.of(name);
@@ -94,9 +88,9 @@ public final class RunningGroup implements AutoCloseable {
     return nodes;
   }
 
-  /** Waits for a leader and names it. */
+  /** Waits until a leader is elected and returns it. */
   public NodeId leader() {
-    Await.until("somebody leads", () -> leaderNow() != null);
+    Await.until("a leader is elected", () -> leaderNow() != null);
     NodeId leader = leaderNow();
     return leader == null ? leader() : leader;
   }

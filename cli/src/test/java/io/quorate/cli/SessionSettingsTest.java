@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the section {@code sessions} does, with a real replica. */
+/** Tests the {@code sessions} settings on a real replica. */
 @Timeout(60)
 class SessionSettingsTest {
   @TempDir private Path folder;
@@ -60,12 +60,12 @@ class SessionSettingsTest {
           .isEqualTo(
               "quorate: the group has reached its limit of 1 sessions. Close some,"
                   + " let them expire, or raise sessions.max on all nodes"
-                  + " (it was surely not applied)\n");
+                  + " (it was not applied)\n");
       assertThatThrownBy(() -> node.log().openSession().get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(TooManySessions.class);
 
       only.close();
-      Await.until("it is closed", () -> node.status().sessions() == 0);
+      Await.until("the session is closed", () -> node.status().sessions() == 0);
       node.log().openSession().get(30, TimeUnit.SECONDS).close();
     }
   }
@@ -73,18 +73,18 @@ class SessionSettingsTest {
   @Test
   void aSessionWhoseClientDoesNotChooseExpiresAsConfigured() throws Exception {
     try (QuorateNode node = start(config("expire-after = 1 s"))) {
-      Await.until("somebody leads", () -> node.status().protocol().leader() != null);
+      Await.until("a leader is elected", () -> node.status().protocol().leader() != null);
       SessionOptions longer =
           new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofMinutes(10));
       node.log().openSession(longer).get(30, TimeUnit.SECONDS);
-      // A client that dies without a word: its session is not kept alive.
+      // The client exits without closing its session, so the keep-alives stop.
       try (QuorateClient client = QuorateClient.connect(node.config().groupConfig())) {
         client.log().openSession().get(30, TimeUnit.SECONDS);
-        // What a status says is up to 20 ms old.
-        Await.until("both are open", () -> node.status().sessions() == 2);
+        // The status can be up to 20 ms old.
+        Await.until("both sessions are open", () -> node.status().sessions() == 2);
       }
-      // In about a second, not in an hour.
-      Await.until("it has expired", () -> node.status().sessions() == 1);
+      // The session expires after the configured second instead of the default hour.
+      Await.until("the abandoned session has expired", () -> node.status().sessions() == 1);
       assertThat(node.status().sessions()).isEqualTo(1);
     }
   }

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The configuration of a group of one, whose state machine echoes its commands. */
+/** A single-replica group whose state machine echoes its commands. */
 public final class SingleReplica {
 
   private final Path config;

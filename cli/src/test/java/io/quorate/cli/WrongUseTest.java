@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One sentence and the right exit code for whatever users get wrong. */
+/** Tests the message and exit status of usage errors. */
 class WrongUseTest {
   @TempDir private Path folder;
 
@@ -33,23 +33,23 @@ class WrongUseTest {
           serve --config x.conf --node n1 --set raft.pre-vote ¦ Value for option option '--set' (<key=value>) should be in KEY=VALUE format but was raft.pre-vote
           serve --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
           serve --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
-          recover --config x.conf --node n1 ¦ recover wants --amnesia, which says that the disk of this replica is lost for good; if its newest files are left, put them in place instead
+          recover --config x.conf --node n1 ¦ pass --lost-disk to confirm that this replica's data is permanently lost. If its latest files still exist, put them back instead
           recover --amnesia --config x.conf ¦ Missing required option: '--node=<name>'
           recover --amnesia --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
           recover --amnesia --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
           kv get a ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
           kv get --config a.conf --connect h:1 a ¦ --config=<file>, --connect=<host:port,...> are mutually exclusive (specify only one)
-          kv get --connect localhost a ¦ --connect: "localhost" has no port, write host:port
+          kv get --connect localhost a ¦ --connect: "localhost" has no port; use host:port
           kv get --connect h:1 --timeout 5 a ¦ Invalid value for option '--timeout': has no unit: must be a duration with its unit, such as 150 ms, was "5"
-          kv get --connect h:1 --consistency eventual a ¦ Invalid value for option '--consistency': "eventual" is none of linearizable, lease, bounded:<ms>, local
-          kv get --connect h:1 --consistency bounded:0 a ¦ Invalid value for option '--consistency': "bounded:0" must name milliseconds above 0, such as bounded:500
+          kv get --connect h:1 --consistency eventual a ¦ Invalid value for option '--consistency': "eventual" must be one of linearizable, lease, bounded:<ms>, local
+          kv get --connect h:1 --consistency bounded:0 a ¦ Invalid value for option '--consistency': "bounded:0" needs a positive number of milliseconds, such as bounded:500
           kv get --connect h:1 ¦ Missing required parameter: '<key>'
           kv put --connect h:1 a ¦ Missing required parameter: '<value>'
           kv cas --connect h:1 a b ¦ Missing required argument (specify one of these): (--expect=<value> | --absent)
           kv incr --connect h:1 a --by one ¦ Invalid value for option '--by': 'one' is not a long
           kv load --connect h:1 ¦ Missing required argument (specify one of these): (<file> | --generate=<n>)
           kv load --connect h:1 nowhere.json ¦ the file nowhere.json does not exist
-          kv load --connect h:1 --generate 0 ¦ --generate must be above 0, was 0
+          kv load --connect h:1 --generate 0 ¦ --generate must be positive, was 0
           kv load --connect h:1 --generate 5 --outstanding 0 ¦ --outstanding must be between 1 and 1024, was 0
           kv load --connect h:1 --generate 5 --value-size 5 ¦ Invalid value for option '--value-size': has no unit: must be a size with its unit, such as 64 MiB, was "5"
           admin transfer ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
@@ -79,7 +79,7 @@ class WrongUseTest {
           compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"
           compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is no rate: give calls a second, such as 200/s
           compare --rate -1 ¦ --rate must be 1 to 10000000 calls a second, was -1
-          sim --backend zab ¦ --backend: "zab" cannot be simulated; there are: paxos, raft, s3, vsr, all
+          sim --backend zab ¦ --backend: "zab" cannot be simulated; available: paxos, raft, s3, vsr, all
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
           sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use swarm, none, or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]
           sim --scenario nowhere.txt ¦ the scenario nowhere.txt does not exist
@@ -199,20 +199,20 @@ class WrongUseTest {
           [5] | line 1 must be an object like
           {"key":"a","value":"1"}, | line 1 is not JSON
           {"key":"a","value":"1"} and more | line 1 is not JSON
-          {"key":"a","value":"1"\\n{"key":"b","value":"2"} | line 2 is not JSON: Unexpected character ('{' (code 123)): was expecting comma to separate Object entries (in what begins in line 1)
-          {"key":"a","value":"1","key":"b"} | line 1 says two things: Duplicate field 'key'
-          {"key":"a","value":{"b":1,"b":2}} | line 1 says two things: Duplicate field 'b'
-          {"key":"a","value":"1","ttl":5} | line 1 has "ttl", which would not be loaded
-          {"key":"a","value":"\\ud83d"} | line 1 has half a letter
+          {"key":"a","value":"1"\\n{"key":"b","value":"2"} | line 2 is not JSON: Unexpected character ('{' (code 123)): was expecting comma to separate Object entries (in the object that starts on line 1)
+          {"key":"a","value":"1","key":"b"} | line 1 is ambiguous: Duplicate field 'key'
+          {"key":"a","value":{"b":1,"b":2}} | line 1 is ambiguous: Duplicate field 'b'
+          {"key":"a","value":"1","ttl":5} | line 1 has the unknown field "ttl"
+          {"key":"a","value":"\\ud83d"} | line 1 has an unpaired surrogate
           key,value\\na,1,2 | line 2 has more cells than the header: "2" belongs to no column
-          key,value\\na,1\\nb | line 3 has 1 of the 2 cells that the header has
+          key,value\\na,1\\nb | line 3 has 1 of the 2 expected cells
           key,value\\n,1 | line 2 has a value without a key
           key,value\\na,"1\\n | line 2 opens a quote that is never closed
-          key,value\\na,"1"2 | line 2 has text behind a closing quote
+          key,value\\na,"1"2 | line 2 has text after a closing quote
           key,value\\na,1\\nkey,value\\nb,2 | line 3 repeats the header
-          key,value,note\\na,1,x | line 1 has the column "note", which would not be loaded
-          key,value,Value\\na,1,2 | line 1 names the column value twice
-          a,1\\nkey,value\\nb,2 | line 1 stands above the header in line 2 and would not be loaded
+          key,value,note\\na,1,x | line 1 has the unknown column "note"
+          key,value,Value\\na,1,2 | line 1 contains the column value twice
+          a,1\\nkey,value\\nb,2 | line 1 precedes the header on line 2 and would not be loaded
           greeting=hello | line 1 is neither an object like {"key":"a","value":"b"} nor the header of a table
           """)
   void aFileToLoadIsCheckedBeforeAnythingIsSent(String content, String sentence)

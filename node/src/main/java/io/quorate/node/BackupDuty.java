@@ -72,8 +72,8 @@ final class BackupDuty implements Lead.Duty {
         } catch (InterruptedIOException e) {
           throw e;
         } catch (IOException | RuntimeException e) {
-          LOG.warn("no backup in {}: {}", settings.to(), e.getMessage());
-          LOG.debug("in full", e);
+          LOG.warn("backup to {} failed: {}", settings.to(), e.getMessage());
+          LOG.debug("stack trace of the failed backup", e);
           health.failed(String.valueOf(e.getMessage()));
           pause = settings.every().dividedBy(10);
           pause = pause.compareTo(RETRY_MAX) > 0 ? RETRY_MAX : pause;
@@ -104,7 +104,7 @@ final class BackupDuty implements Lead.Duty {
       try (QuorateClient client = QuorateClient.connect(group)) {
         var manifest = Backups.take(client, groupId.get(), store, name, BackupProgress.NONE);
         LOG.info(
-            "backed up in {}, up to slot {}, {} bytes",
+            "wrote backup {}, up to slot {}, {} bytes",
             store.describe(name),
             manifest.slot(),
             manifest.sizeBytes());

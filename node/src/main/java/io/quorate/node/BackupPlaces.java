@@ -32,7 +32,7 @@ final class BackupPlaces {
         Path name = path.getFileName();
         Path folder = path.getParent();
         if (name == null || name.toString().isEmpty()) {
-          throw new IllegalArgumentException("\"" + address + "\" is not the name of a file");
+          throw new IllegalArgumentException("\"" + address + "\" is not a file name");
         }
         return new Named(folder == null ? "" : folder.toString(), name.toString());
       }
@@ -40,7 +40,7 @@ final class BackupPlaces {
       int slash = text.lastIndexOf('/');
       if (slash < separator + SEPARATOR.length()) {
         throw new IllegalArgumentException(
-            address + " names no backup: write " + text + "/NAME, such as " + text + "/monday");
+            address + " has no backup name. Use " + text + "/NAME, such as " + text + "/monday");
       }
       return new Named(text.substring(0, slash), text.substring(slash + 1));
     }
@@ -59,7 +59,7 @@ final class BackupPlaces {
       return UserPath.of(text);
     } catch (InvalidPathException e) {
       throw new IllegalArgumentException(
-          "\"" + text + "\" cannot be the name of a file: " + e.getReason(), e);
+          "\"" + text + "\" is not a valid file name: " + e.getReason(), e);
     }
   }
 
@@ -89,7 +89,7 @@ final class BackupPlaces {
     }
     throw new IllegalArgumentException(
         address
-            + " cannot hold backups: write a path"
+            + " has an unsupported scheme. Use a path"
             + (known.isEmpty() ? "" : " or " + String.join(", ", known) + "…"));
   }
 

@@ -56,7 +56,7 @@ final class BackupSource {
         ReplicaReport report = Waits.on(each.getValue(), ANSWER_MAX.multipliedBy(2));
         Role role = report.protocol().role();
         if (role == Role.HALTED || role == Role.RECOVERING) {
-          others.add(each.getKey() + " takes no part: " + report.health());
+          others.add(each.getKey() + " is excluded from the quorum: " + report.health());
         } else {
           usable.add(report);
         }
@@ -97,7 +97,7 @@ final class BackupSource {
         Throwable why = Waits.cause(e);
         boolean busy = SnapshotLoan.UNDER_WAY.equals(why.getMessage());
         if (!busy || System.nanoTime() > deadline) {
-          throw new IOException(node + " took no snapshot: " + why.getMessage(), e);
+          throw new IOException(node + " failed to take a snapshot: " + why.getMessage(), e);
         }
         Waits.pause(PAUSE); // an earlier snapshot is still being written
       }
@@ -122,7 +122,7 @@ final class BackupSource {
         if (System.nanoTime() > deadline) {
           throw new IOException(
               node
-                  + " cannot tell whether it has all that was acknowledged: "
+                  + " cannot confirm that it has all acknowledged commands: "
                   + Waits.cause(e).getMessage(),
               e);
         }

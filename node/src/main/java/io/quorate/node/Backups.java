@@ -96,7 +96,7 @@ public final class Backups {
   private static void requireFree(BackupStore store, String name) throws IOException {
     if (store.manifest(name) != null) {
       throw new IOException(
-          store.describe(name) + " exists already: name another one, or remove it first");
+          store.describe(name) + " already exists. Choose another name, or remove it first");
     }
   }
 
@@ -136,7 +136,7 @@ public final class Backups {
       LentSnapshot snapshot;
       BackupManifest manifest;
       try {
-        progress.begins(from.protocol().self() + " writes a snapshot");
+        progress.begins(from.protocol().self() + " is taking a snapshot");
         snapshot = source.snapshot(from);
         manifest = manifest(from, BackupSource.groupId(from), snapshot);
       } catch (IOException e) {
@@ -246,7 +246,8 @@ public final class Backups {
     if (!header.group().equals(manifest.group())
         || header.slot() != manifest.slot()
         || header.lastIndex() != manifest.index()) {
-      throw new CorruptSnapshot("its content is the " + header + ", and not what it describes");
+      throw new CorruptSnapshot(
+          "it contains the " + header + ", which does not match its manifest");
     }
     for (SnapshotSection section : SnapshotSection.values()) {
       if (section != SnapshotSection.OUTBOX || snapshot.hasOutbox()) {

@@ -90,9 +90,9 @@ public final class ClientSettings {
     return new ClientSettings(
         new ClientOptions(
             positive("timeout", timeout),
-            positive("timeout of an attempt", attempt),
-            positive("first pause before a retry", retryMin),
-            positive("longest pause before a retry", retryMax),
+            positive("attempt timeout", attempt),
+            positive("initial retry backoff", retryMin),
+            positive("maximum retry backoff", retryMax),
             window,
             options.callbacks(),
             options.tracer()));

@@ -50,7 +50,7 @@ public final class ConfigBuilder {
       List<String> unused = ConfigUtil.splitPath(key);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
-          "\"" + key + "\" is no key: they are such as raft.pre-vote", e);
+          "\"" + key + "\" is not a valid key. Use a path such as raft.pre-vote", e);
     }
     settings.put(key, value instanceof Duration time ? Quantities.format(time) : value.toString());
     return this;

@@ -204,13 +204,13 @@ final class ConfigReader {
       root.problem(
           "members",
           found
-              ? "is missing or empty: name a replica with its host:port, or say serve --join"
-                  + " host:port, and --connect host:port elsewhere"
-              : "is missing or empty: name every replica with its host:port");
+              ? "is missing or empty. List a replica with its host:port, or use serve --join"
+                    + " host:port and pass --connect host:port to other commands"
+              : "is missing or empty. List every replica with its host:port");
     }
     texts.forEach((name, address) -> {
       if (address.isBlank()) {
-        section.problem(name, "has no address: write host:port");
+        section.problem(name, "has no address; use host:port");
         return;
       }
       try {
@@ -268,8 +268,8 @@ final class ConfigReader {
                 node.value(),
                 "has an underscore in its host "
                     + endpoint.host()
-                    + ", and no certificate can be checked for such a name: with tls, use an"
-                    + " address or a name of letters, digits and hyphens");
+                    + ", which TLS cannot verify. Use an IP address, or a host name with only"
+                    + " letters, digits and hyphens");
       }
     });
   }
@@ -368,7 +368,7 @@ final class ConfigReader {
       return new BackupSchedule(
           new BackupSettings(to, every, keep), BackupPlaces.configure(to, root));
     } catch (IllegalArgumentException e) {
-      section.problem("to", "is no place for backups: " + e.getMessage());
+      section.problem("to", "is not a valid backup location: " + e.getMessage());
       return null;
     }
   }
@@ -378,7 +378,7 @@ final class ConfigReader {
     if (name.isEmpty()) {
       root.problem(
           "backend",
-          "is missing: name one of "
+          "is missing. Set it to one of "
               + (client ? String.join(", ", backendNames()) : names(plugins, BackendPlugin::name)));
       return Modules.EMPTY_MODULE;
     }

@@ -36,7 +36,7 @@ final class ConfigSource {
   static Config read(Path file, Map<String, String> overrides) {
     String name = file.toString();
     if (Files.isDirectory(file)) {
-      throw new ConfigurationException(name + " is a folder, not a configuration file");
+      throw new ConfigurationException(name + " is a directory, not a configuration file");
     }
     if (!Files.exists(file)) {
       throw new ConfigurationException("the configuration file " + name + " does not exist");
@@ -74,7 +74,7 @@ final class ConfigSource {
     try {
       return resolve(ConfigFactory.parseMap(belowRoot(settings), "the program"));
     } catch (ConfigException e) {
-      throw new ConfigurationException("these settings do not go together: " + firstSentence(e));
+      throw new ConfigurationException("conflicting settings: " + firstSentence(e));
     }
   }
 
@@ -98,9 +98,7 @@ final class ConfigSource {
       }
       if (INCLUDE.matcher(text).find()) {
         throw new ConfigurationException(
-            file
-                + " includes other files, for which it must be saved as UTF-8 with usual line"
-                + " ends");
+            file + " includes other files, so it must be UTF-8 with LF or CRLF line endings");
       }
       return ConfigFactory.parseString(text, OPTIONS.setOriginDescription(file.toString()));
     } catch (ConfigException e) {
@@ -144,7 +142,7 @@ final class ConfigSource {
       return ConfigFactory.parseMap(belowRoot(overrides), "--set");
     } catch (ConfigException e) {
       throw new ConfigurationException(
-          "--set wants key=value with a key such as raft.pre-vote: " + firstSentence(e));
+          "--set requires key=value, with a key such as raft.pre-vote: " + firstSentence(e));
     }
   }
 

@@ -23,19 +23,18 @@ final class HoconSlips {
 
   private static final List<Slip> SLIPS =
       List.of(
-          new Slip("([“”„‟«»])", "the quotes must be straight ones, \", not %s"),
+          new Slip("([“”„‟«»])", "use straight quotes (\") instead of %s"),
           new Slip("[=:]\\s*(\\w+://[^\\s,}]*)", "a URL needs quotes: \"%s\""),
           new Slip(
               "[=:{,]\\s*((?:\\[[0-9a-fA-F:.%]+\\]|[\\w.-]+):\\d{1,5})\\b",
               "an address needs quotes: \"%s\""),
           new Slip(
-              "(\\\\)",
-              "write a backslash twice and within quotes, as in \"C:\\\\data\", or / for it"),
-          new Slip("(\\w[\\w.-]*)\\s*:\\s*$", "a section has braces: %s { ... }"),
+              "(\\\\)", "a backslash must be doubled and quoted, as in \"C:\\\\data\"; or use /"),
+          new Slip("(\\w[\\w.-]*)\\s*:\\s*$", "a section needs braces: %s { ... }"),
           new Slip(
               "[=:]\\s*(\\d+,\\d+)",
-              "%s has a comma, which begins another setting: write a fraction with a point, and"
-                  + " thousands without a mark"));
+              "the comma in %s starts another setting. Use a decimal point and no thousands"
+                  + " separator"));
 
   private HoconSlips() {}
 

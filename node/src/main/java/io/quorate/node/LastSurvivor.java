@@ -52,7 +52,7 @@ public final class LastSurvivor implements AutoCloseable {
     StorageEngine storage = plugins.storage();
     Path directory = config.dataDirectory();
     if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {
-      throw new StartException(directory + " holds no files of a replica");
+      throw new StartException(directory + " contains no replica data");
     }
     NodeId running = Neighbours.running(config);
     if (running != null) {
@@ -60,8 +60,8 @@ public final class LastSurvivor implements AutoCloseable {
           running
               + " of group "
               + config.group()
-              + " is running: if a majority can be started, start it, and replace the lost members"
-              + " with quorate admin replace; if not, stop "
+              + " is running. If a majority can be started, start it and replace the lost members"
+              + " with quorate admin replace. Otherwise, stop "
               + running
               + " first");
     }
@@ -86,7 +86,7 @@ public final class LastSurvivor implements AutoCloseable {
       throws Backend.CannotRecover {
     SmallFile record = files.members();
     if (record == null) {
-      throw new Backend.CannotRecover("this storage does not remember the members of a group");
+      throw new Backend.CannotRecover("this storage engine does not persist group membership");
     }
     Membership membership =
         Membership.read(record, config.node(), List.copyOf(config.members().keySet()), 0);

@@ -72,7 +72,7 @@ record LentLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
       return target.get().repeat(ticket);
     } catch (Closed e) { // NOT_APPLIED would be wrong: the first submission may have been applied
       return CompletableFuture.failedFuture(
-          new Indeterminate("whether the command was applied is not known: " + e.getMessage()));
+          new Indeterminate("the command may or may not have been applied: " + e.getMessage()));
     }
   }
 

@@ -85,7 +85,7 @@ final class Neighbours {
           && view.configuration().has(config.node())
           && !view.configuration().equals(founders)) {
         throw new StartException(
-            "%s belongs to a group %s of %s, and %s to another one of that name, which was founded by %s without its data. If these are the addresses of another system, correct quorate.members. Otherwise, to go on with the data of %s, stop the others and move their data directories away; to go on with theirs, move %s away"
+            "%s belongs to group %s with members %s, but %s belongs to another group of that name, created separately by %s. If the addresses are wrong, correct quorate.members. To keep the data of %s, stop the other replicas and move their data directories away. To keep their data instead, move %s away"
                 .formatted(
                     config.node(),
                     config.group(),

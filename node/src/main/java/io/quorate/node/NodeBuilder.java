@@ -78,7 +78,7 @@ public final class NodeBuilder {
         new Registered(
             Objects.requireNonNull(handler, "handler"), Objects.requireNonNull(options, "options"));
     if (effects.putIfAbsent(type, registered) != null) {
-      throw new IllegalArgumentException("effects of type " + type + " have a handler already");
+      throw new IllegalArgumentException("effects of type " + type + " already have a handler");
     }
     return this;
   }

@@ -64,7 +64,7 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
         throw new ConfigurationException(
             "the backend "
                 + backend.name()
-                + " keeps its log in an object store, and its plugin provides none");
+                + " requires an object store, but its plugin provides none");
       }
       return ObjectStore.NONE;
     };

@@ -208,7 +208,7 @@ public final class QuorateClient implements AutoCloseable {
                       found.complete(null);
                     } else if (answer != null) {
                       strangers.add(
-                          "node %s at %s is of group %s"
+                          "node %s at %s belongs to group %s"
                               .formatted(answer.node(), address, answer.group()));
                     }
                     return null;
@@ -221,7 +221,7 @@ public final class QuorateClient implements AutoCloseable {
     if (!found.isDone() && !strangers.isEmpty()) {
       Collections.sort(strangers); // responses arrive in any order
       throw new StartException(
-          "the configuration is of group %s, but %s; correct the group or the addresses"
+          "the configuration is for group %s, but %s; correct the group or the addresses"
               .formatted(group.group(), String.join(", ", strangers)));
     }
   }

@@ -171,7 +171,7 @@ public final class QuorateNode implements AutoCloseable {
    */
   public synchronized void start() {
     if (running != null) {
-      throw new IllegalStateException(config.node() + " was started already");
+      throw new IllegalStateException(config.node() + " is already started");
     }
     Application app = application.get();
     RoleNotifier.Users roles = withBackups(app.roles());
@@ -315,9 +315,9 @@ public final class QuorateNode implements AutoCloseable {
     }
     if (!known.containsKey(config.node())) {
       throw new StartException(
-          "nobody knows where "
+          "node "
               + config.node()
-              + " listens: it is not in quorate.members; say --join host:port");
+              + " has no address. Add it to quorate.members, or pass --join HOST:PORT");
     }
     return Collections.unmodifiableSortedMap(known);
   }
@@ -566,9 +566,9 @@ public final class QuorateNode implements AutoCloseable {
           .get(HAND_OVER_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      LOG.info("leadership was not handed over before the end: {}", cause.getMessage());
+      LOG.info("leadership transfer before shutdown failed: {}", cause.getMessage());
     } catch (TimeoutException e) {
-      LOG.info("leadership was not handed over before the end, within {}", HAND_OVER_MAX);
+      LOG.info("leadership transfer before shutdown timed out after {}", HAND_OVER_MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -582,7 +582,7 @@ public final class QuorateNode implements AutoCloseable {
     try {
       ending.admin().call(new AdminCommand.Leave()).get(LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("the others will find out themselves that this replica has ended", e);
+      LOG.debug("could not deregister this replica; its peers will detect the shutdown", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

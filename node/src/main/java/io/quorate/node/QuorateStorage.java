@@ -71,7 +71,7 @@ public final class QuorateStorage {
       throw new ConfigurationException(
           "backend = "
               + read.backend()
-              + " keeps the log in the replicas' own folders: name <data-dir>/<group>/<node>");
+              + " stores the log in each replica's data directory. Pass <data-dir>/<group>/<node>");
     }
     return log.get();
   }

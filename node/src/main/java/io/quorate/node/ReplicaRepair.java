@@ -107,7 +107,7 @@ public final class ReplicaRepair {
     }
     ReplicaReport peer = choosePeer(source.candidates(), from);
     requireSameGroup(peer);
-    progress.begins(peer.node() + " writes a snapshot");
+    progress.begins(peer.node() + " is taking a snapshot");
     LentSnapshot snapshot = source.snapshot(peer);
     SnapshotHeader header = snapshot.header();
     requireUsable(header, peer.node());

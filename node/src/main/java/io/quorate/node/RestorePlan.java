@@ -100,9 +100,9 @@ public final class RestorePlan {
     long given = restore.orElse(0);
     if (given < 0 || given > Numbering.SECOND_MAX) {
       throw new ConfigurationException(
-          "the number of a restore is its time in seconds since 1970, but was "
+          "the restore number must be a time in seconds since 1970, was "
               + given
-              + ": pass the number that was printed for the first member");
+              + ". Pass the number that was printed for the first member");
     }
     QuorateConfig group =
         node.isPresent()
@@ -145,9 +145,9 @@ public final class RestorePlan {
           running
               + " of group "
               + group()
-              + " is running, and a backup makes a new group: stop all members first, or give the"
-              + " new one another name and addresses. A single replica comes back with quorate"
-              + " recover --amnesia");
+              + " is running, but a restore creates a new group. Stop all members first, or use"
+              + " another group name and other addresses. To recover a single replica, run quorate"
+              + " recover --lost-disk");
     }
   }
 
@@ -178,17 +178,16 @@ public final class RestorePlan {
       throw new ConfigurationException(
           "none of the members "
               + elsewhere
-              + " has an address of this machine: name the one that is to be prepared here, with"
-              + " --node");
+              + " has a local address. Pass --node to select the member to prepare");
     }
     here.forEach((node, config) -> {
       List<String> found = storage.filesOfReplica(config.dataDirectory());
       if (!found.isEmpty()) {
         throw new StartException(
             config.dataDirectory()
-                + " holds files of a replica already ("
+                + " already contains replica files ("
                 + String.join(", ", found)
-                + "): move them away, or choose another data-dir or group");
+                + "). Move them away, or choose another data-dir or group");
       }
     });
   }

@@ -50,7 +50,7 @@ class BackupSettingsTest {
       backup.keep = 3                       ¦ quorate.backup.to is missing
       backup { to = /b, every = 10 ms }     ¦ quorate.backup.every (line 4) must be between 1 s and 365 d
       backup { to = /b, keep = 0 }          ¦ quorate.backup.keep (line 4) must be a whole number between 1 and
-      backup { to = "gs://bucket/orders" }  ¦ gs://bucket/orders cannot hold backups: write a path
+      backup { to = "gs://bucket/orders" }  ¦ gs://bucket/orders has an unsupported scheme. Use a path
       backup { to = /b, evry = 1 h }        ¦ did you mean quorate.backup.every?
 """)
   void everyMistakeIsNamed(String setting, String sentence) {

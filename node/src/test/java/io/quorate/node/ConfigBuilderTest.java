@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A configuration in the program is the one that a file with the same keys would be. */
+/** Tests that the builder produces the same configuration as an equivalent file. */
 class ConfigBuilderTest {
   @TempDir private Path folder;
 
@@ -76,9 +76,9 @@ class ConfigBuilderTest {
         .hasMessageContaining("quorate.members");
     assertThatThrownBy(() -> orders().set("sessions", 1).set("sessions.max", 1).node("n2"))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessageContaining("do not go together");
+        .hasMessageContaining("conflicting settings");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> orders().set("sessions..max", 1))
-        .withMessageContaining("\"sessions..max\" is no key");
+        .withMessageContaining("\"sessions..max\" is not a valid key");
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Configuration files as editors save them and as people write them. */
+/** Tests encodings, line endings and common syntax errors in configuration files. */
 final class ConfigFilesTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final String FILE =
@@ -61,7 +61,7 @@ final class ConfigFilesTest {
     assertThatThrownBy(() -> load(FILE.getBytes(legacy)))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageEndingWith(
-            "q.conf, line 1 is not UTF-8 (in windows-1252 it says \"Größen\"): save the file as"
+            "q.conf, line 1 is not UTF-8 (in windows-1252 it reads \"Größen\"): save the file as"
                 + " UTF-8");
   }
 
@@ -73,7 +73,7 @@ final class ConfigFilesTest {
     assertThat(load(including.getBytes(StandardCharsets.UTF_8)).sessions().max()).isEqualTo(7);
     assertThatThrownBy(() -> load(("\uFEFF" + including).getBytes(StandardCharsets.UTF_16LE)))
         .hasMessageEndingWith(
-            "includes other files, for which it must be saved as UTF-8 with usual line ends");
+            "includes other files, so it must be UTF-8 with LF or CRLF line endings");
   }
 
   @ParameterizedTest
@@ -84,10 +84,10 @@ final class ConfigFilesTest {
           """
           members { n1 = 127.0.0.1:7101 } | an address needs quotes: "127.0.0.1:7101"
           members { n1 = [::1]:7101 } | an address needs quotes: "[::1]:7101"
-          members { n1 = “127.0.0.1:7101” } | the quotes must be straight ones, ", not “
+          members { n1 = “127.0.0.1:7101” } | use straight quotes (") instead of “
           s3.endpoint = http://127.0.0.1:9000 | a URL needs quotes: "http://127.0.0.1:9000"
-          data-dir = C:\\data | write a backslash twice and within quotes, as in "C:\\\\data", or / for it
-          snapshot.keep = 1,5 | 1,5 has a comma, which begins another setting: write a fraction with a point, and thousands without a mark
+          data-dir = C:\\data | a backslash must be doubled and quoted, as in "C:\\\\data"; or use /
+          snapshot.keep = 1,5 | the comma in 1,5 starts another setting. Use a decimal point and no thousands separator
           """)
   void aSlipOfHoconIsExplained(String line, String sentence) {
     String file = FILE.replace("  data-dir = \"Köln\"", line);

@@ -38,7 +38,7 @@ class MemberDirectoryTest {
   private static final Endpoint OLD = Endpoint.parse("10.0.0.3:7101");
   private static final Endpoint NEW = Endpoint.parse("10.0.0.9:7101");
 
-  /** A way to one address. Its replica reports that n3 has joined, and answers nothing else. */
+  /** A fake gateway that reports n3 as a member and ignores all other requests. */
   private record Way(Endpoint address) implements Gateway {
     @Override
     public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
@@ -69,7 +69,7 @@ class MemberDirectoryTest {
     public void flush() {}
   }
 
-  /** Replicas that tell where the others are, as far as they know. */
+  /** A fake network whose replicas report the address that they know for n3. */
   private static final class Replicas implements Network {
     private final SortedMap<Endpoint, Endpoint> thirdAsKnownAt = new TreeMap<>();
     private final SortedMap<Endpoint, NodeId> listening = new TreeMap<>();
@@ -78,7 +78,7 @@ class MemberDirectoryTest {
 
     @Override
     public ReplicaEnd open(Place place) {
-      throw new UnsupportedOperationException("there are clients only");
+      throw new UnsupportedOperationException("this fake supports only clients");
     }
 
     @Override
@@ -89,7 +89,7 @@ class MemberDirectoryTest {
         public CompletableFuture<Introduction> introduction(long timeoutNanos) {
           Endpoint third = thirdAsKnownAt.get(address);
           return third == null
-              ? CompletableFuture.failedFuture(new IOException("nobody listens on " + address))
+              ? CompletableFuture.failedFuture(new IOException("connection refused: " + address))
               : CompletableFuture.completedFuture(
                   new Introduction(
                       GROUP,
@@ -104,7 +104,7 @@ class MemberDirectoryTest {
 
         @Override
         public CompletableFuture<ReplicaReport> report(long timeoutNanos) {
-          throw new UnsupportedOperationException("nobody asks");
+          throw new UnsupportedOperationException("not supported by this fake");
         }
 
         @Override
@@ -137,7 +137,7 @@ class MemberDirectoryTest {
     assertThat(replicas.closed).containsExactly(OLD);
   }
 
-  @Test // a file with its old address is no reason not to find it
+  @Test // the configuration file may have an outdated address
   void whoIsLookedForIsFoundWhereTheOthersKnowIt() {
     MemberDirectory directory = directory();
     replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
@@ -148,7 +148,7 @@ class MemberDirectoryTest {
     assertThat(directory.addresses()).containsOnly(Map.entry(N3, NEW));
   }
 
-  @Test // the address of the others may be of use only where they are
+  @Test // the address that peers report may be reachable only from their network
   void theConfiguredAddressIsTriedAgain() {
     MemberDirectory directory = directory();
     replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
@@ -159,7 +159,7 @@ class MemberDirectoryTest {
     assertThat(directory.gateway(N3)).isEqualTo(new Way(OLD));
   }
 
-  @Test // behind a translation of addresses, that of the others leads nowhere
+  @Test // behind NAT, the address that peers report is unreachable
   void aMemberThatWasOnlyNotReadyIsNotLookedForElsewhere() {
     MemberDirectory directory = directory();
     replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);

@@ -112,8 +112,8 @@ class QuorateConfigTest {
     assertThatThrownBy(() -> QuorateConfig.parse(plain + tls.replace("PEM", "" + pem) + "}", N1))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining(
-            "quorate.members.n1 (line 4) has an underscore in its host stack_orders_1, and no"
-                + " certificate can be checked for such a name");
+            "quorate.members.n1 (line 4) has an underscore in its host stack_orders_1, which TLS"
+                + " cannot verify");
   }
 
   @Test
@@ -173,7 +173,7 @@ class QuorateConfigTest {
     return QuorateConfig.parse(hocon, N1).agreement();
   }
 
-  /** A line added to, or replaced in, the least configuration, and the sentence that it gives. */
+  /** Each case appends one line to the minimal configuration and gives the expected error. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -190,7 +190,7 @@ class QuorateConfigTest {
           raft.heartbeat-interval = -1 s | 'quorate.raft.heartbeat-interval (line 6) cannot be negative, was "-1 s"'
           raft.heartbeat-interval = 1 s | 'quorate.raft.heartbeat-interval must be at most half of quorate.raft.election-timeout'
           raft.election-timeout = 150 ms | 'quorate.raft.election-timeout (line 6) must be a range of durations, such as 150 ms .. 300 ms, was "150 ms"'
-          raft.election-timeout = 2 s .. 1 s | 'quorate.raft.election-timeout (line 6) must go from shorter to longer, was "2 s .. 1 s"'
+          raft.election-timeout = 2 s .. 1 s | 'quorate.raft.election-timeout (line 6) must be an ascending range, was "2 s .. 1 s"'
           raft.pre-vote = perhaps | 'quorate.raft.pre-vote (line 6) must be true or false, was "perhaps"'
           raft = 5 | 'quorate.raft (line 6) must be a section in braces'
           limits.command = 100 | 'quorate.limits.command (line 6) has no unit: must be a size with its unit, such as 64 MiB, was "100"'
@@ -201,26 +201,26 @@ class QuorateConfigTest {
           sessions.max = {} | 'quorate.sessions.max (line 6) must be a single value'
           sessions.expire-after = 1 ms | 'quorate.sessions.expire-after (line 6) must be between 1 s and 30 d, was 1 ms'
           snapshot.keep = 0 | 'quorate.snapshot.keep (line 6) must be a whole number between 1 and 100, was 0'
-          members.n3 = "127.0.0.1" | 'quorate.members.n3 (line 6) is not an address: "127.0.0.1" has no port, write host:port'
-          members.n3 = "127.0.0.1:http" | 'quorate.members.n3 (line 6) is not an address: "127.0.0.1:http" has no valid port, write host:port with a port from 1 to 65535'
+          members.n3 = "127.0.0.1" | 'quorate.members.n3 (line 6) is not an address: "127.0.0.1" has no port; use host:port'
+          members.n3 = "127.0.0.1:http" | 'quorate.members.n3 (line 6) is not an address: "127.0.0.1:http" has no valid port; use host:port with a port from 1 to 65535'
           members.n3 = "127.0.0.1:70000" | 'quorate.members.n3 (line 6) is not an address: the port must be 1 to 65535, was 70000'
-          members.n3 = "::1:7103" | 'quorate.members.n3 (line 6) is not an address: "::1:7103" is ambiguous, write an IPv6 address as [address]:port'
-          members.n3 = ":7103" | 'quorate.members.n3 (line 6) is not an address: ":7103" has no valid host, write host:port'
-          members.n3 = "" | 'quorate.members.n3 (line 6) has no address: write host:port'
-          members.n3 = null | 'quorate.members.n3 has no address: write host:port'
+          members.n3 = "::1:7103" | 'quorate.members.n3 (line 6) is not an address: "::1:7103" is ambiguous; use [address]:port for an IPv6 address'
+          members.n3 = ":7103" | 'quorate.members.n3 (line 6) is not an address: ":7103" has no valid host; use host:port'
+          members.n3 = "" | 'quorate.members.n3 (line 6) has no address; use host:port'
+          members.n3 = null | 'quorate.members.n3 has no address; use host:port'
           members.n3 = "127.0.0.1:7101" | 'quorate.members.n3 (line 6) has the same address as n1: 127.0.0.1:7101'
           members = none | 'quorate.members (line 6) must be a section in braces'
-          members = null | 'quorate.members is missing or empty: name every replica with its host:port'
-          data-dir = “data” | 'quorate.data-dir (line 6) has quotes that would be part of the name: write them as ", or none'
-          data-dir = data; | 'quorate.data-dir (line 6) ends with a semicolon, which would be part of the name: take it out'
-          data-dir = "C:\\new" | 'quorate.data-dir (line 6) has a line end or a tab in it: write a backslash twice, or / in its place'
+          members = null | 'quorate.members is missing or empty. List every replica with its host:port'
+          data-dir = “data” | 'quorate.data-dir (line 6) has quotes that would become part of the path. Use straight double quotes, or none'
+          data-dir = data; | 'quorate.data-dir (line 6) ends with a semicolon that would become part of the path. Remove it'
+          data-dir = "C:\\new" | 'quorate.data-dir (line 6) contains a control character, such as a newline or tab. Double each backslash, or use /'
           backend = paxos | 'quorate.backend (line 6) names "paxos", which is not on the class path; available: raft'
-          backend = null | 'quorate.backend is missing: name one of raft'
+          backend = null | 'quorate.backend is missing. Set it to one of raft'
           storage = tape | 'quorate.storage (line 6) names "tape", which is not on the class path; available: nothing'
           transport = pigeon | 'quorate.transport (line 6) names "pigeon", which is not on the class path; available: nowhere'
           group = null | 'quorate.group is missing'
           group = "a b" | 'quorate.group (line 6) cannot be used: group id "a b" must be 1 to 64 letters, digits, ''.'', ''-'' or ''_'', and not begin with ''.'''
-          tls { certificate = nowhere.pem, key = nowhere.pem } | 'quorate.tls.certificate (line 6) names the file nowhere.pem, which does not exist or cannot be read; quorate.tls.key (line 6) names the file nowhere.pem, which does not exist or cannot be read; quorate.tls.authority is missing'
+          tls { certificate = nowhere.pem, key = nowhere.pem } | 'quorate.tls.certificate (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.key (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.authority is missing'
           """)
   void everyMistakeGetsOneSentence(String line, String sentences) {
     String hocon = LEAST.strip() + "\nquorate." + line;
@@ -260,7 +260,7 @@ class QuorateConfigTest {
     assertThat(refusal(missing))
         .isEqualTo(List.of("the configuration file " + missing + " does not exist"));
     assertThat(refusal(folder))
-        .isEqualTo(List.of(folder + " is a folder, not a configuration file"));
+        .isEqualTo(List.of(folder + " is a directory, not a configuration file"));
     assertThat(refusal(empty))
         .isEqualTo(
             List.of(

@@ -86,7 +86,7 @@ class QuorateNodeTest {
     assertThat(FakeStoragePlugin.open).isEqualTo(before);
   }
 
-  /** As the backend of the fake, but with a log that is elsewhere. */
+  /** Wraps the fake backend and requires an object store. */
   private record Remote(Backend fake) implements Backend {
     @Override
     public Needs needs() {
@@ -149,8 +149,7 @@ class QuorateNodeTest {
 
     assertThatThrownBy(() -> QuorateNode.start(with(), new Nothing()))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessage(
-            "the backend remote keeps its log in an object store, and its plugin provides none");
+        .hasMessage("the backend remote requires an object store, but its plugin provides none");
 
     assertThat(FakeStoragePlugin.open).isEqualTo(before);
   }

@@ -44,7 +44,7 @@ final class PricesTest {
   void anotherEncodingIsRefusedWithItsLine() {
     assertThatThrownBy(() -> read(FILE.getBytes(Charset.forName("windows-1252"))))
         .hasMessageEndingWith(
-            "line 2 is not UTF-8 (in windows-1252 it says \"Kölner\"): save the file as UTF-8");
+            "line 2 is not UTF-8 (in windows-1252 it reads \"Kölner\"): save the file as UTF-8");
   }
 
   @ParameterizedTest

@@ -29,10 +29,7 @@ import picocli.CommandLine.Option;
 /** {@code quorate admin}: operator commands for a running group or its files. */
 @Command(
     name = "admin",
-    description =
-        "Changes members, hands leadership over, takes snapshots and backups, restores them, looks"
-            + " after effects, verifies logs, finds out what is slow, upgrades the state machine,"
-            + " skips commands, repairs replicas.",
+    description = "Manages members, leadership, backups and upgrades, and diagnoses problems.",
     subcommands = {
       MemberCommands.Members.class,
       MemberCommands.Add.class,
@@ -56,14 +53,14 @@ public final class AdminCommands extends CommandGroup {
 
   @Command(
       name = "transfer",
-      description = "Lets the leader hand over to another replica, without losing a command.")
+      description = "Transfers leadership to another replica without losing commands.")
   static final class Transfer extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(
         names = "--to",
         paramLabel = "<node>",
-        description = "Who is to lead; without it the replica that is furthest.")
+        description = "The new leader; default: the most up-to-date replica.")
     private @Nullable String to;
 
     @Override
@@ -78,13 +75,12 @@ public final class AdminCommands extends CommandGroup {
         NodeId from = leader.protocol().self();
         Optional<NodeId> target = Optional.ofNullable(to).map(name -> member(client, name));
         if (target.isPresent() && target.get().equals(from)) {
-          throw CommandFailure.failed(from + " leads already");
+          throw CommandFailure.failed(from + " is already the leader");
         }
         client
             .transferLeadership(from, target)
             .get(group.timeout().toMillis(), TimeUnit.MILLISECONDS);
-        out()
-            .println(from + " has handed leadership over" + target.map(t -> " to " + t).orElse(""));
+        out().println(from + " transferred leadership" + target.map(t -> " to " + t).orElse(""));
         return 0;
       }
     }
@@ -92,14 +88,14 @@ public final class AdminCommands extends CommandGroup {
 
   @Command(
       name = "snapshot",
-      description = "Lets replicas take a snapshot now; the log before it may go.")
+      description = "Takes a snapshot now, so that the log can be truncated.")
   static final class Snapshot extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(
         names = "--node",
         paramLabel = "<node>",
-        description = "Only this replica; without it all, one after the other.")
+        description = "The replica to snapshot; default: all, one at a time.")
     private @Nullable String node;
 
     @Override
@@ -121,7 +117,7 @@ public final class AdminCommands extends CommandGroup {
                       failure == null ? "" : Failures.sentence(Failures.unwrap(failure)));
           String failure = done.join();
           failures += failure.isEmpty() ? 0 : 1;
-          out().println(each + (failure.isEmpty() ? " has a new snapshot" : " failed: " + failure));
+          out().println(each + (failure.isEmpty() ? " took a snapshot" : " failed: " + failure));
         }
         return failures == 0 ? 0 : 1;
       }

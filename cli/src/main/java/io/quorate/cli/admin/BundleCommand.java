@@ -36,12 +36,12 @@ import picocli.CommandLine.Option;
 /** {@code quorate admin bundle}: collects diagnostics in a zip file. */
 @Command(
     name = "bundle",
-    description = "Collects in one zip file what is needed to help with a group.",
+    description = "Collects diagnostics about a group into a zip file.",
     footer = {
       "",
-      "In it: versions, the settings in force without secrets, status, members, the findings of"
-          + " admin check, and what admin inspect says of the folders on this machine. No commands"
-          + " or data of users. Add the logs of the replicas yourself."
+      "The file contains versions, the effective configuration without secrets, status, members,"
+          + " and the output of admin check and of admin inspect for local data directories. It"
+          + " contains no commands or user data. Add the replicas' log output yourself."
     })
 final class BundleCommand extends Subcommand {
   private static final Pattern SECRET_KEY =
@@ -53,7 +53,7 @@ final class BundleCommand extends Subcommand {
   @Option(
       names = "--out",
       paramLabel = "<file>",
-      description = "The file to make; without it quorate-<time>.zip in this folder.")
+      description = "The output file; default: quorate-<time>.zip in the current directory.")
   private @Nullable Path out;
 
   @Override
@@ -75,13 +75,13 @@ final class BundleCommand extends Subcommand {
         inspect(zip, settings.get());
       }
     } catch (FileAlreadyExistsException e) {
-      throw CommandFailure.wrongUse(file + " exists already: name another file with --out");
+      throw CommandFailure.wrongUse(file + " already exists. Choose another file with --out");
     } catch (NoSuchFileException e) {
-      throw CommandFailure.wrongUse("--out: there is no folder to write " + file + " to");
+      throw CommandFailure.wrongUse("--out: the parent directory of " + file + " does not exist");
     } catch (IOException e) {
       throw CommandFailure.failed("cannot write " + file + ": " + e);
     }
-    out().println(file + " is complete; look into it before you send it");
+    out().println(file + " was created. Review its contents before you share it");
     return 0;
   }
 
@@ -132,8 +132,8 @@ final class BundleCommand extends Subcommand {
 
   /** Removes passwords, tokens and other credentials. */
   static String withoutSecrets(String settings) {
-    String closed = SECRET_KEY.matcher(settings).replaceAll("$1\"(left out)\"");
-    return SECRET_IN_URL.matcher(closed).replaceAll("://(left out)@");
+    String closed = SECRET_KEY.matcher(settings).replaceAll("$1\"(redacted)\"");
+    return SECRET_IN_URL.matcher(closed).replaceAll("://(redacted)@");
   }
 
   private void inspect(ZipOutputStream zip, QuorateConfig settings) throws IOException {

@@ -33,17 +33,17 @@ import picocli.CommandLine.Option;
 /** {@code quorate admin check}: checks disks, network and clocks against the group's settings. */
 @Command(
     name = "check",
-    description = "Says whether a running group is fast enough for its settings, and why not.",
+    description = "Checks whether a running group is fast enough for its configured timeouts.",
     footer = {
       "",
-      "Looks at each replica's disk, network and clock, and writes nothing. Run it while the group"
-          + " has its usual load.",
-      "Ends with 1 if anything is bad."
+      "Checks each replica's disk, network and clock, and changes nothing. Run it under normal"
+          + " load.",
+      "Exits with status 1 if any check fails."
     })
 final class CheckCommand extends Subcommand {
   @Mixin private GroupOptions group;
 
-  @Option(names = "--json", description = "One JSON object instead of a table.")
+  @Option(names = "--json", description = "Print one JSON object instead of a table.")
   private boolean json;
 
   @Override
@@ -74,14 +74,11 @@ final class CheckCommand extends Subcommand {
     if (json) {
       out.println(json(findings, good));
     } else {
-      Table table = new Table("NODE", "PART", "RESULT", "WHY");
+      Table table = new Table("NODE", "CHECK", "RESULT", "DETAILS");
       findings.forEach(
           each -> table.add(each.node().value(), each.part(), word(each.result()), each.why()));
       table.print(out);
-      out.println(
-          good
-              ? "the group is fast enough for its settings, as far as could be found out"
-              : "the group is not as its settings want it: see what is bad");
+      out.println(good ? "no problems found" : "some checks failed; see the rows marked bad");
     }
     return good ? 0 : 1;
   }

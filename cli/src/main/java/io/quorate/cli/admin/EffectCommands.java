@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate admin effects}: inspects and manages a group's pending side effects. */
 @Command(
     name = "effects",
-    description = "Shows effects that are not done; has dead letters tried again, or drops them.",
+    description = "Lists, retries or drops pending effects and dead letters.",
     subcommands = {
       EffectCommands.ListAll.class,
       EffectCommands.Show.class,
@@ -43,17 +43,20 @@ import picocli.CommandLine.Parameters;
     })
 final class EffectCommands extends CommandGroup {
 
-  @Command(name = "list", description = "Lists effects that are not done, the oldest first.")
+  @Command(name = "list", description = "Lists pending effects, oldest first.")
   static final class ListAll extends Subcommand {
     @Mixin private GroupOptions group;
 
-    @Option(names = "--dead", description = "Only dead letters.")
+    @Option(names = "--dead", description = "List only dead letters.")
     private boolean dead;
 
-    @Option(names = "--type", paramLabel = "<type>", description = "Only those of this type.")
+    @Option(
+        names = "--type",
+        paramLabel = "<type>",
+        description = "List only effects of this type.")
     private @Nullable String type;
 
-    @Option(names = "--json", description = "One JSON object an effect.")
+    @Option(names = "--json", description = "Print one JSON object per effect.")
     private boolean json;
 
     @Override
@@ -74,7 +77,7 @@ final class EffectCommands extends CommandGroup {
       if (count > 0 && !json) {
         table.print(out);
       } else if (!json) {
-        out.println(dead ? "there are no dead letters" : "no effects wait");
+        out.println(dead ? "there are no dead letters" : "there are no pending effects");
       }
       return 0;
     }
@@ -96,10 +99,12 @@ final class EffectCommands extends CommandGroup {
   static final class Show extends Subcommand {
     @Mixin private GroupOptions group;
 
-    @Parameters(paramLabel = "<effect>", description = "As admin effects list names it.")
+    @Parameters(
+        paramLabel = "<effect>",
+        description = "The effect id, as shown by admin effects list.")
     private String effect;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
     @Override
@@ -109,7 +114,8 @@ final class EffectCommands extends CommandGroup {
         Optional<PendingEffect> found = client.admin().effect(id).join();
         print(
             found.orElseThrow(() ->
-                CommandFailure.failed("effect " + id + " is done, was dropped, or never was")));
+                CommandFailure.failed(
+                    "effect " + id + " was not found; it may have completed or been dropped")));
         return 0;
       }
     }
@@ -130,21 +136,23 @@ final class EffectCommands extends CommandGroup {
     }
   }
 
-  @Command(name = "retry", description = "Has effects attempted at once, and as often as new ones.")
+  @Command(
+      name = "retry",
+      description = "Retries effects immediately and resets their attempt count.")
   static final class Retry extends Change {
     @Override
     public Integer call() {
-      return applyToEach(GroupAdmin::retryEffect, "will be attempted again");
+      return applyToEach(GroupAdmin::retryEffect, "will be retried");
     }
   }
 
   @Command(
       name = "drop",
-      description = "Forgets effects for good; those under way may still be done.")
+      description = "Drops effects permanently. Attempts in progress may still complete.")
   static final class Drop extends Change {
     @Override
     public Integer call() {
-      return applyToEach(GroupAdmin::dropEffect, "is dropped");
+      return applyToEach(GroupAdmin::dropEffect, "was dropped");
     }
   }
 
@@ -155,16 +163,16 @@ final class EffectCommands extends CommandGroup {
     @Parameters(
         paramLabel = "<effect>",
         arity = "0..*",
-        description = "As admin effects list names them.")
+        description = "The effect ids, as shown by admin effects list.")
     private List<String> effects = new ArrayList<>();
 
-    @Option(names = "--dead", description = "All dead letters.")
+    @Option(names = "--dead", description = "Select all dead letters.")
     private boolean dead;
 
     @Option(
         names = "--type",
         paramLabel = "<type>",
-        description = "With --dead: only those of this type.")
+        description = "With --dead: select only this type.")
     private @Nullable String type;
 
     interface Action {
@@ -180,8 +188,7 @@ final class EffectCommands extends CommandGroup {
     private int applyToEach(QuorateClient client, Action action, String done) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
         throw CommandFailure.wrongUse(
-            "name effects, as in 4711.0, or say --dead for all dead letters, with --type or"
-                + " without");
+            "pass either effect ids, such as 4711.0, or --dead with an optional --type");
       }
       List<String> ids = new ArrayList<>();
       effects.forEach(text -> ids.add(id(text)));
@@ -193,7 +200,8 @@ final class EffectCommands extends CommandGroup {
       for (String id : ids) {
         boolean there = action.on(client.admin(), id).join();
         missing += there ? 0 : 1;
-        out.println(id + " " + (there ? done : "is done, was dropped, or never was"));
+        out.println(
+            id + " " + (there ? done : "was not found; it may have completed or been dropped"));
       }
       if (ids.isEmpty()) {
         out.println("there are no dead letters");

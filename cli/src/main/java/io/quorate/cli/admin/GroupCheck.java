@@ -128,13 +128,18 @@ final class GroupCheck {
 
   private void store(NodeId node, ReplicaReport report) {
     String trouble = report.protocol().details().get("trouble");
-    add(node, "store", trouble == null, trouble == null ? "answers as it should" : trouble);
+    add(
+        node,
+        "store",
+        trouble == null,
+        trouble == null ? "the object store responds normally" : trouble);
   }
 
   private void disk(NodeId node, Sight sight, @Nullable Wait wait) {
     Long micros = sight.counter("log_sync_p99_us");
     if (micros == null || wait == null) {
-      unknown(node, "disk", "nothing was synced yet, or the replica is of an earlier release");
+      unknown(
+          node, "disk", "no fsync has been measured yet, or the replica runs an earlier release");
       return;
     }
     long timeoutMillis = timeout == null ? wait.minMillis() : timeout.toMillis();
@@ -144,19 +149,17 @@ final class GroupCheck {
         node,
         "disk",
         good,
-        "99 of 100 syncs took up to %s ms, and %s ms are fine%s"
+        "p99 fsync latency is %s ms (limit: %s ms)%s"
             .formatted(
                 BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString(),
                 enoughMicros / 1_000,
-                good
-                    ? ""
-                    : ": take a faster disk or one of its own, or a longer " + timeoutKey(sight)));
+                good ? "" : ". Use a faster or dedicated disk, or increase " + timeoutKey(sight)));
   }
 
   private void network(NodeId node, Sight sight, @Nullable Wait wait) {
     Long uptimeMillis = sight.counter("uptime_ms");
     if (wait == null) {
-      unknown(node, "network", "the replica does not say how long it waits for a silent leader");
+      unknown(node, "network", "the replica does not report its election timeout");
       return;
     }
     for (ReplicaStatus.Peer peer : sight.report().protocol().peers()) {
@@ -167,24 +170,24 @@ final class GroupCheck {
             node,
             "network",
             false,
-            "has not heard " + peer.node() + " for " + Formats.time(silent));
+            "has not heard from " + peer.node() + " for " + Formats.time(silent));
         return;
       }
     }
     if (wait.lateMillis() == 0) {
-      add(node, "network", true, "signs of life come on time");
+      add(node, "network", true, "heartbeats arrive on time");
     } else if (uptimeMillis == null || uptimeMillis < WARM_AFTER.toMillis()) {
-      unknown(node, "network", "the replica has just started: look again in a minute");
+      unknown(node, "network", "the replica has just started. Check again in a minute");
     } else {
       add(
           node,
           "network",
           false,
-          "signs of life came up to %s ms late, so a silent leader counts as gone after %s ms only:"
+          "heartbeats arrived up to %s ms late, so the election timeout grew to %s ms."
                   .formatted(wait.lateMillis(), wait.minMillis())
-              + " the line is slow, or a machine is busy; a longer "
+              + " The network is slow or a machine is overloaded. Increase "
               + timeoutKey(sight)
-              + " makes that the rule");
+              + " if this is expected");
     }
   }
 
@@ -197,7 +200,10 @@ final class GroupCheck {
     Long ahead = sight.aheadMillis();
     Long leaderAhead = leader == null ? null : leader.aheadMillis();
     if (leader == null || ahead == null || leaderAhead == null) {
-      unknown(node, "clock", "there is no leader to compare it with, or an earlier release");
+      unknown(
+          node,
+          "clock",
+          "there is no leader to compare with, or a replica runs an earlier release");
       return;
     }
     long apart = ahead - leaderAhead;
@@ -205,14 +211,18 @@ final class GroupCheck {
     if (Math.abs(apart) - within > CLOCK_MILLIS_MAX) {
       String far = Formats.time(Duration.ofMillis(Math.abs(apart)));
       String side = apart > 0 ? " ahead of" : " behind";
-      add(node, "clock", false, far + side + " the leader's: have chrony or ntpd set both");
+      add(
+          node,
+          "clock",
+          false,
+          far + side + " the leader's clock. Synchronize both with chrony or ntpd");
       return;
     }
     Long consensus = sight.counter("consensus_time_ahead_ms");
     if (consensus != null && Math.abs(consensus) > CONSENSUS_TIME_MILLIS_MAX) {
       String far = Formats.time(Duration.ofMillis(Math.abs(consensus)));
       String side = consensus > 0 ? " behind" : " ahead of";
-      add(node, "clock", false, far + side + " the time that the group goes by");
+      add(node, "clock", false, far + side + " consensus time");
       return;
     }
     boolean leads = node.equals(leader.report().protocol().self());
@@ -221,8 +231,8 @@ final class GroupCheck {
         "clock",
         true,
         leads
-            ? "the leader's, with which the others are compared"
-            : "no more than %s ms from the leader's".formatted(Math.abs(apart) + within));
+            ? "reference clock (leader)"
+            : "within %s ms of the leader's clock".formatted(Math.abs(apart) + within));
   }
 
   private void leaders(NodeId node, Sight sight) {
@@ -244,7 +254,7 @@ final class GroupCheck {
           node,
           "leaders",
           false,
-          "lost %s within %s, the last time because: %s"
+          "lost the leader %s times in %s; last reason: %s"
               .formatted(lost, Formats.time(UNSTEADY_FOR), why));
     }
   }

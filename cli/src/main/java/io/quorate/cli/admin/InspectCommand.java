@@ -24,21 +24,19 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate admin inspect}: verifies a stopped replica's files or a group's bucket. */
 @Command(
     name = "inspect",
-    description = "Describes and verifies the files of a replica that does not run, or a bucket.",
+    description = "Describes and verifies the data of a stopped replica, or a log in a bucket.",
     footer = {
       "",
-      "With a folder: the files of that replica. With --config: what the group has in the bucket"
-          + " or",
-      "folder of its section s3: root, log, seals, snapshots, and what the objects that were"
-          + " written",
-      "in the last hour cost.",
-      "Changes nothing. Ends with 1 if anything is damaged."
+      "With <data-dir>, inspects the files of that replica.",
+      "With --config, inspects the root, log, seals and snapshots in the group's object store.",
+      "It also estimates the cost of the objects written in the last hour.",
+      "Changes nothing. Exits with status 1 if any data is damaged."
     })
 final class InspectCommand extends Subcommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "<data-dir>",
-      description = "Folder of one replica: <data-dir>/<group>/<node>.")
+      description = "The replica's directory: <data-dir>/<group>/<node>.")
   private @Nullable Path directory;
 
   @Option(
@@ -47,7 +45,7 @@ final class InspectCommand extends Subcommand {
       description = "Configuration of a group that keeps its log in a bucket.")
   private @Nullable Path config;
 
-  @Option(names = "--json", description = "One JSON object; with --config.")
+  @Option(names = "--json", description = "With --config: print one JSON object.")
   private boolean json;
 
   @Option(
@@ -62,13 +60,13 @@ final class InspectCommand extends Subcommand {
     Path folder = directory;
     Path file = config;
     if ((folder == null) == (file == null)) {
-      throw CommandFailure.wrongUse("inspect wants either <data-dir> or --config <file>");
+      throw CommandFailure.wrongUse("pass either <data-dir> or --config <file>");
     }
     if (commands != null) {
       return listCommands(IndexRange.parse(commands), out);
     }
     if (folder != null && json) {
-      throw CommandFailure.wrongUse("--json goes with --config only");
+      throw CommandFailure.wrongUse("--json requires --config");
     }
     boolean whole;
     if (file == null) {
@@ -118,8 +116,8 @@ final class InspectCommand extends Subcommand {
     }
     out.printf(
         Locale.ROOT,
-        "last hour: %d objects of the log written, $%.4f at %s prices; reads, snapshots and"
-            + " repetitions are not counted%n",
+        "last hour: %d log objects written, $%.4f at %s prices, excluding reads, snapshots and"
+            + " retries%n",
         found.createdLastHour(),
         dollars(found),
         Prices.shipped("standard").name());
@@ -127,8 +125,8 @@ final class InspectCommand extends Subcommand {
     found.damage().forEach(damage -> out.println("damaged: " + damage));
     out.println(
         found.damage().isEmpty()
-            ? "whole: everything is as it was written"
-            : "damaged: bring the objects back from the bucket's versions");
+            ? "intact: no damage found"
+            : "damaged: restore the objects from the bucket's version history");
   }
 
   private static ObjectNode json(Inspection found) {

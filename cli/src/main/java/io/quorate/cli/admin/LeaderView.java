@@ -102,11 +102,11 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
 
   String since() {
     if (isOpen()) {
-      return "members come and go by being started and stopped";
+      return "members join when they start and leave when they stop";
     }
     return view.slot() == 0
-        ? "nobody came or went since the group was founded"
-        : "members since log entry " + view.slot();
+        ? "membership unchanged since the group was created"
+        : "membership last changed at log entry " + view.slot();
   }
 
   /** Returns the live voters whose individual failure the group would currently survive. */
@@ -130,7 +130,7 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
   String mayFail() {
     List<String> names = expendable().stream().map(NodeId::value).toList();
     return names.isEmpty()
-        ? "none of the voters may fail now"
-        : "one of these may fail now: " + String.join(", ", names);
+        ? "the group cannot tolerate a voter failure now"
+        : "the group tolerates the failure of any one of: " + String.join(", ", names);
   }
 }

@@ -27,11 +27,11 @@ final class MemberCommands {
 
   @Command(
       name = "members",
-      description = "Shows who is in the group, and who could fail now without stopping it.")
+      description = "Lists the members, and which of them can fail without a loss of quorum.")
   static final class Members extends Subcommand {
     @Mixin private GroupOptions group;
 
-    @Option(names = "--json", description = "One JSON object instead of a table.")
+    @Option(names = "--json", description = "Print one JSON object instead of a table.")
     private boolean json;
 
     @Override
@@ -42,7 +42,7 @@ final class MemberCommands {
         if (json) {
           out.println(json(picture));
         } else {
-          Table table = new Table("NODE", "ADDRESS", "PART", "BEHIND", "HEARD");
+          Table table = new Table("NODE", "ADDRESS", "ROLE", "BEHIND", "ALIVE");
           for (Member member : picture.members()) {
             table.add(
                 member.node().value(),
@@ -82,13 +82,13 @@ final class MemberCommands {
   abstract static class Change extends Subcommand {
     @Mixin private GroupOptions group;
 
-    @Option(names = "--force", description = "Do it although the group may stop by it.")
+    @Option(names = "--force", description = "Proceed even if the group may lose its quorum.")
     private boolean force;
 
-    @Option(names = "--dry-run", description = "Say what would happen, and change nothing.")
+    @Option(names = "--dry-run", description = "Print the plan without changing anything.")
     private boolean dryRun;
 
-    @Option(names = "--json", description = "One JSON object when it is done.")
+    @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
 
     abstract MemberChange change();
@@ -118,7 +118,7 @@ final class MemberCommands {
         throw CommandFailure.wrongUse("\"" + text + "\": " + e.getMessage());
       }
       throw CommandFailure.wrongUse(
-          "\"" + text + "\" must name a node and where it listens, as in n4=10.0.0.4:7101");
+          "\"" + text + "\" must have the form node=host:port, such as n4=10.0.0.4:7101");
     }
   }
 
@@ -128,19 +128,21 @@ final class MemberCommands {
 
   @Command(
       name = "add",
-      description = "Takes a new replica into the group; start it with quorate serve --join.",
+      description = "Adds a replica to the group. Start it with quorate serve --join.",
       footer = {
         "",
-        "It gets a copy of the data first, and a vote once it has caught up. That goes on by"
-            + " itself, also when this command is interrupted."
+        "The replica first copies the data, and becomes a voter once it has caught up. The change"
+            + " continues if this command is interrupted."
       })
   static final class Add extends Change {
-    @Parameters(paramLabel = "<node=host:port>", description = "The new one, and its address.")
+    @Parameters(
+        paramLabel = "<node=host:port>",
+        description = "The name and address of the new replica.")
     private String place;
 
     @Option(
         names = "--learner",
-        description = "It never gets a vote: a copy for bounded and local reads.")
+        description = "Add a non-voting member, which serves bounded and local reads.")
     private boolean learner;
 
     @Override
@@ -152,20 +154,20 @@ final class MemberCommands {
 
   @Command(
       name = "replace",
-      description = "Lets a new replica take the place of another one, dead or alive.",
+      description = "Replaces a running or failed replica with a new one.",
       footer = {
         "",
-        "The new one gets a copy of the data first; then it gets the vote of the old one, in one"
-            + " step. Start it with quorate serve --join."
+        "The new replica first copies the data, then atomically replaces the old one as a voter."
+            + " Start it with quorate serve --join."
       })
   static final class Replace extends Change {
-    @Parameters(index = "0", paramLabel = "<node>", description = "The one that goes.")
+    @Parameters(index = "0", paramLabel = "<node>", description = "The replica to replace.")
     private String gone;
 
     @Parameters(
         index = "1",
         paramLabel = "<node=host:port>",
-        description = "The new one, and its address.")
+        description = "The name and address of the new replica.")
     private String place;
 
     @Override
@@ -177,9 +179,9 @@ final class MemberCommands {
 
   @Command(
       name = "remove",
-      description = "Removes a replica from the group; its process ends by itself.")
+      description = "Removes a replica from the group. Its process then exits.")
   static final class Remove extends Change {
-    @Parameters(paramLabel = "<node>", description = "The one that goes.")
+    @Parameters(paramLabel = "<node>", description = "The replica to remove.")
     private String gone;
 
     @Override
@@ -188,12 +190,15 @@ final class MemberCommands {
     }
   }
 
-  @Command(name = "move", description = "Tells the group that a replica has another address.")
+  @Command(name = "move", description = "Changes the address of a replica.")
   static final class Move extends Change {
-    @Parameters(index = "0", paramLabel = "<node>", description = "The one that moves.")
+    @Parameters(
+        index = "0",
+        paramLabel = "<node>",
+        description = "The replica whose address changes.")
     private String moved;
 
-    @Parameters(index = "1", paramLabel = "<host:port>", description = "Where it listens then.")
+    @Parameters(index = "1", paramLabel = "<host:port>", description = "The new address.")
     private String address;
 
     @Override

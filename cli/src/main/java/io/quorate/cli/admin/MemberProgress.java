@@ -60,16 +60,16 @@ final class MemberProgress {
     }
     Configuration begun = ChangeRules.begun(now, change);
     Configuration end = ChangeRules.course(begun).getLast();
-    out.println("now: " + now);
+    out.println("current members: " + now);
     if (!begun.equals(now)) {
-      out.println("at once: " + begun);
+      out.println("after the first step: " + begun);
     }
     if (!end.equals(begun)) {
-      out.println("in the end: " + end);
+      out.println("final members: " + end);
     }
     if (change instanceof MemberChange.Move move) {
       out.println(
-          "%s would be looked for at %s instead of %s"
+          "the address of %s would change to %s (currently %s)"
               .formatted(move.node(), move.address(), picture.addresses().get(move.node())));
     }
     out.println("nothing was changed");
@@ -107,7 +107,10 @@ final class MemberProgress {
           requireFreeAddress(picture);
           asked = ask(picture, forced);
         }
-        String now = asked ? state(picture) : picture.leader() + ", who leads, is asked";
+        String now =
+            asked
+                ? state(picture)
+                : picture.leader() + " (leader) has not accepted the request yet";
         if (!now.equals(state)) {
           state = now;
           movedNanos = System.nanoTime();
@@ -120,11 +123,11 @@ final class MemberProgress {
     }
     if (asked) {
       throw CommandFailure.failed(
-          "nothing has moved for "
+          "no progress for "
               + Formats.time(timeout)
               + ": "
               + state
-              + ". It goes on by itself once it can; see quorate admin members");
+              + ". The change continues in the background; see quorate admin members");
     }
     if (unclear) {
       throw CommandFailure.failed(
@@ -135,7 +138,7 @@ final class MemberProgress {
     LeaderView leads = LeaderView.of(client, timeout);
     throw CommandFailure.failed(
         leads.leader()
-            + " did not take the request within "
+            + " did not accept the request within "
             + Formats.time(timeout)
             + "; nothing was changed");
   }
@@ -196,7 +199,7 @@ final class MemberProgress {
     }
     return picture.isAlive(node)
         ? what + ", " + picture.behind(node) + " log entries behind"
-        : what + ", but does not answer: start it with quorate serve --join";
+        : what + ", but does not respond. Start it with quorate serve --join";
   }
 
   private int done(LeaderView picture, boolean json) {
@@ -206,7 +209,7 @@ final class MemberProgress {
       object.put("since_slot", picture.view().slot());
       out.println(object);
     } else {
-      out.println("the group has " + picture.configuration() + sentence());
+      out.println("the members are now " + picture.configuration() + sentence());
     }
     return 0;
   }
@@ -214,11 +217,11 @@ final class MemberProgress {
   private String sentence() {
     return switch (change) {
       case MemberChange.Remove remove ->
-          "; " + remove.node() + " ends by itself, and its folder is of no more use";
+          "; " + remove.node() + " will shut down, and its data directory is no longer needed";
       case MemberChange.Replace replace ->
-          "; " + replace.gone() + " ends by itself if it still runs";
+          "; " + replace.gone() + " will shut down if it is still running";
       case MemberChange.Add add -> "";
-      case MemberChange.Move move -> "; " + move.node() + " is now looked for at " + move.address();
+      case MemberChange.Move move -> "; " + move.node() + " now has the address " + move.address();
     };
   }
 }

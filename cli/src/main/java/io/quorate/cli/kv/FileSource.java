@@ -92,7 +92,7 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
       throw CommandFailure.wrongUse(
           "the file " + form.name + (Files.exists(file) ? " cannot be read" : " does not exist"));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
@@ -105,8 +105,7 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
         try {
           return items.next();
         } catch (WrongItem e) {
-          throw CommandFailure.failed(
-              form.name + " was changed while it was loaded: " + e.getMessage());
+          throw CommandFailure.failed(form.name + " changed during the load: " + e.getMessage());
         }
       }
 
@@ -125,7 +124,7 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
                 in,
                 form.name,
                 form.encoding,
-                "save the file as UTF-8, or name its encoding, as in --encoding windows-1252"),
+                "save the file as UTF-8, or pass its encoding, such as --encoding windows-1252"),
             LOOK_AHEAD);
     text.mark(LOOK_AHEAD);
     int first = text.read();

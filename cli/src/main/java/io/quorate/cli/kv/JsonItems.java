@@ -75,15 +75,17 @@ final class JsonItems implements Items {
           line,
           what(e)
               + e.getOriginalMessage()
-              + (begun > ended && begun < line ? " (in what begins in line " + begun + ")" : ""));
+              + (begun > ended && begun < line
+                  ? " (in the object that starts on line " + begun + ")"
+                  : ""));
     }
   }
 
   private static String what(JsonProcessingException e) {
     if (e instanceof StreamConstraintsException) {
-      return "holds more than any value may have: ";
+      return "exceeds a size limit: ";
     }
-    return e.getOriginalMessage().startsWith("Duplicate") ? "says two things: " : "is not JSON: ";
+    return e.getOriginalMessage().startsWith("Duplicate") ? "is ambiguous: " : "is not JSON: ";
   }
 
   private Item item(JsonToken first) throws IOException {
@@ -108,11 +110,11 @@ final class JsonItems implements Items {
         parser.skipChildren();
       } else {
         throw wrong(
-            "has \""
+            "has the unknown field \""
                 + name
-                + "\", which would not be loaded: it must be an object like "
+                + "\". Use objects like "
                 + EXAMPLE
-                + ", or say --ignore "
+                + ", or pass --ignore "
                 + name);
       }
     }
@@ -158,8 +160,7 @@ final class JsonItems implements Items {
           && Character.isLowSurrogate(text.charAt(i + 1))) {
         i++;
       } else if (Character.isSurrogate(letter)) {
-        throw wrong(
-            "has half a letter, \\u" + Integer.toHexString(letter) + ", without its other half");
+        throw wrong("has an unpaired surrogate (\\u" + Integer.toHexString(letter) + ")");
       }
     }
     return text;

@@ -51,7 +51,7 @@ public final class KvCommands extends CommandGroup {
   abstract static class StoreCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
-    @Option(names = "--json", description = "One JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     /** Runs the command on the group's log, and returns the exit status. */
@@ -108,7 +108,9 @@ public final class KvCommands extends CommandGroup {
         .put("revision", item.revision());
   }
 
-  @Command(name = "get", description = "Prints the value of a key; ends with 1 if there is none.")
+  @Command(
+      name = "get",
+      description = "Prints the value of a key. Exits with status 1 if the key does not exist.")
   static final class Get extends StoreCommand {
     @Mixin private ReadOptions reads;
 
@@ -139,13 +141,13 @@ public final class KvCommands extends CommandGroup {
     }
   }
 
-  @Command(name = "delete", description = "Removes a key; it need not exist.")
+  @Command(name = "delete", description = "Deletes a key if it exists.")
   static final class Delete extends WriteCommand {
     @Override
     int write(KvClient store) {
       Written written = store.delete(key).join();
       print(
-          written.existed() ? "deleted, revision " + written.revision() : "was not there",
+          written.existed() ? "deleted, revision " + written.revision() : "key not found",
           json(written));
       return 0;
     }
@@ -153,7 +155,7 @@ public final class KvCommands extends CommandGroup {
 
   @Command(
       name = "cas",
-      description = "Sets a key if it has the expected value; ends with 1 if it has another.")
+      description = "Sets a key if it has the expected value. Otherwise exits with status 1.")
   static final class CompareAndSet extends WriteCommand {
     @Parameters(index = "1", paramLabel = "<value>")
     private String value;
@@ -200,13 +202,13 @@ public final class KvCommands extends CommandGroup {
 
   @Command(
       name = "incr",
-      description = "Adds to the whole number that is a key's value and prints the sum.")
+      description = "Increments the integer value of a key and prints the result.")
   static final class Increment extends WriteCommand {
     @Option(
         names = "--by",
         paramLabel = "<number>",
         defaultValue = "1",
-        description = "What to add; default ${DEFAULT-VALUE}.")
+        description = "The amount to add; default ${DEFAULT-VALUE}.")
     private long delta;
 
     @Override
@@ -219,8 +221,8 @@ public final class KvCommands extends CommandGroup {
 
   @Command(
       name = "scan",
-      description = "Prints keys and values in ascending order of the keys.",
-      footer = {"", "Each page is read at one instant; a scan of several pages is not."})
+      description = "Prints keys and values in ascending key order.",
+      footer = {"", "Each page is read atomically, but a scan of several pages is not."})
   static final class Scan extends StoreCommand {
     @Mixin private ReadOptions reads;
 
@@ -228,14 +230,14 @@ public final class KvCommands extends CommandGroup {
         arity = "0..1",
         paramLabel = "<prefix>",
         defaultValue = "",
-        description = "Only keys that begin so.")
+        description = "Include only keys with this prefix.")
     private String prefix;
 
     @Option(
         names = "--limit",
         paramLabel = "<n>",
         defaultValue = "1000",
-        description = "Most keys to print; default ${DEFAULT-VALUE}, 0: all.")
+        description = "Maximum number of keys, or 0 for all; default ${DEFAULT-VALUE}.")
     private long limit;
 
     @Override
@@ -269,25 +271,25 @@ public final class KvCommands extends CommandGroup {
         arity = "0..1",
         paramLabel = "<prefix>",
         defaultValue = "",
-        description = "Only keys that begin so.")
+        description = "Include only keys with this prefix.")
     private String prefix;
 
     @Option(
         names = "--since",
         paramLabel = "<revision>",
-        description = "Begin with the changes after this revision; without it with what comes.")
+        description = "Start after this revision; default: only new changes.")
     private @Nullable Long since;
 
-    @Option(names = "--count", paramLabel = "<n>", description = "End after so many changes.")
+    @Option(names = "--count", paramLabel = "<n>", description = "Exit after this many changes.")
     private @Nullable Long count;
 
     @Option(
-        names = "--every",
+        names = {"--poll-interval", "--every"},
         paramLabel = "<time>",
         defaultValue = "200ms",
         description =
-            "How often to ask a group that tells of no changes, such as one of an older release;"
-                + " default ${DEFAULT-VALUE}.")
+            "Polling interval for groups that do not support watches, such as those of older"
+                + " releases; default ${DEFAULT-VALUE}.")
     private Duration every;
 
     private long seen;
@@ -310,8 +312,8 @@ public final class KvCommands extends CommandGroup {
           return fail(
               "changes after revision "
                   + seen
-                  + " are no longer kept, or a recovery has cut the history before it; scan, then"
-                  + " watch again",
+                  + " are no longer retained, or a recovery truncated the history. Scan, then watch"
+                  + " again",
               null);
         }
         changes.changes().forEach(this::print);
@@ -320,7 +322,7 @@ public final class KvCommands extends CommandGroup {
           patience = every; // no event reported these changes, so poll more often
         } else if (!follow(log)) {
           return fail(
-              "a recovery has cut the history, and changes up to revision "
+              "a recovery truncated the history, and changes up to revision "
                   + seen
                   + " may have been undone; scan, then watch again",
               null);

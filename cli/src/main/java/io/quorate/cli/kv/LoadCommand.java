@@ -54,15 +54,15 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "load",
-    description = "Loads keys and values, many at a time, and resumes where it was stopped.",
+    description = "Bulk-loads keys and values. An interrupted load can be resumed.",
     footer = {
       "",
-      "A file holds JSON objects, {\"key\":\"a\",\"value\":\"b\"}, or a table (CSV, TSV) whose"
-          + " header names the columns key and value. It is checked as a whole before anything is"
-          + " sent: what would not arrive as it stands there is refused, naming the line.",
-      "Run the same command again after an interruption: the group knows how far the load came,"
-          + " and each line takes effect once, in the order of the file.",
-      "A load that is complete is forgotten: running it again loads everything again."
+      "The file contains JSON objects such as {\"key\":\"a\",\"value\":\"b\"}, or a CSV or TSV"
+          + " table with the columns key and value. The whole file is validated before anything is"
+          + " sent. Data that cannot be loaded unchanged is rejected with its line number.",
+      "To resume, run the same command again. The group tracks the progress and applies each line"
+          + " exactly once, in file order.",
+      "Running a completed load again starts from the beginning."
     })
 final class LoadCommand extends Subcommand {
   private static final int OUTSTANDING_MAX = 1024;
@@ -86,32 +86,33 @@ final class LoadCommand extends Subcommand {
       names = "--key-prefix",
       paramLabel = "<text>",
       defaultValue = "key-",
-      description = "What generated keys begin with; default ${DEFAULT-VALUE}")
+      description = "Prefix of the generated keys; default ${DEFAULT-VALUE}")
   private String keyPrefix;
 
   @Option(
       names = "--outstanding",
       paramLabel = "<n>",
       defaultValue = "256",
-      description = "Commands under way at a time, 1 to 1024; default ${DEFAULT-VALUE}.")
+      description = "Maximum number of commands in flight, 1 to 1024; default ${DEFAULT-VALUE}.")
   private int outstanding;
 
   @Option(
       names = "--encoding",
       paramLabel = "<name>",
-      description = "Encoding of a file that is not UTF-8 and does not say so: windows-1252.")
+      description =
+          "File encoding, such as windows-1252; default: UTF-8. A byte order mark overrides it.")
   private @Nullable Charset encoding;
 
   @Option(
       names = "--ignore",
       paramLabel = "<name>",
       split = ",",
-      description = "Fields or columns of the file that are not to be loaded.")
+      description = "Fields or columns to skip.")
   private Set<String> ignored = new TreeSet<>();
 
   @Option(
       names = "--dry-run",
-      description = "Send nothing: print each key and value as it would be loaded, as JSON.")
+      description = "Print the parsed keys and values as JSON instead of loading them.")
   private boolean dryRun;
 
   @Option(names = "--json", description = "Print the outcome as one JSON object.")
@@ -119,16 +120,14 @@ final class LoadCommand extends Subcommand {
 
   /** Mutually exclusive options for the source of the data. */
   static final class What {
-    @Parameters(
-        paramLabel = "<file>",
-        description = "File with the keys and values; -: standard input.")
+    @Parameters(paramLabel = "<file>", description = "The file to load, or - for standard input.")
     private @Nullable Path file;
 
     @Option(
         names = "--generate",
         required = true,
         paramLabel = "<n>",
-        description = "Make up so many keys and values instead.")
+        description = "Generate this many keys and values instead of reading a file.")
     private @Nullable Long generate;
   }
 
@@ -154,12 +153,12 @@ final class LoadCommand extends Subcommand {
     What given = what;
     if (given != null && given.generate != null) {
       if (given.generate < 1) {
-        throw CommandFailure.wrongUse("--generate must be above 0, was " + given.generate);
+        throw CommandFailure.wrongUse("--generate must be positive, was " + given.generate);
       }
       return load(new Generated(given.generate, valueSize.toIntBytes(), keyPrefix));
     }
     if (given == null || given.file == null) {
-      throw new IllegalStateException("picocli demands a file or --generate");
+      throw new IllegalStateException("either a file or --generate is required");
     }
     Path file = given.file;
     boolean standardInput = file.toString().equals("-");
@@ -200,7 +199,7 @@ final class LoadCommand extends Subcommand {
     PrintWriter err = err();
     long before = store.loadedLines(source.id()).join();
     if (before > 0) {
-      err.println("going on after the first " + Formats.count(before) + " keys");
+      err.println("resuming after the first " + Formats.count(before) + " keys");
     } else {
       refuseTooLarge(source.largest(), store);
     }
@@ -220,7 +219,7 @@ final class LoadCommand extends Subcommand {
               + Formats.count(source.count())
               + " keys: "
               + Failures.sentence(Failures.unwrap(failure))
-              + "; the same command goes on from there");
+              + ". Run the same command to resume");
     }
     store.endLoad(source.id()).join();
     report(source.count(), before, tally, bar.seconds());

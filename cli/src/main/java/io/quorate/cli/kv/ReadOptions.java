@@ -16,8 +16,8 @@ final class ReadOptions {
       defaultValue = "linearizable",
       converter = Converter.class,
       description =
-          "linearizable (default), lease, bounded:<ms> (at most so old), or local (whatever the"
-              + " nearest replica has).")
+          "Read consistency: linearizable (default), lease, bounded:<ms> (maximum staleness), or"
+              + " local (the nearest replica's state).")
   private ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
 
   ReadConsistency consistency() {
@@ -43,11 +43,11 @@ final class ReadOptions {
           return ReadConsistency.bounded(Duration.ofMillis(Long.parseLong(bound)));
         } catch (IllegalArgumentException e) {
           throw new TypeConversionException(
-              "\"" + value + "\" must name milliseconds above 0, such as bounded:500");
+              "\"" + value + "\" needs a positive number of milliseconds, such as bounded:500");
         }
       }
       throw new TypeConversionException(
-          "\"" + value + "\" is none of linearizable, lease, bounded:<ms>, local");
+          "\"" + value + "\" must be one of linearizable, lease, bounded:<ms>, local");
     }
   }
 }

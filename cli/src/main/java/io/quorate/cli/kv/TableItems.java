@@ -106,10 +106,7 @@ final class TableItems implements Items {
       if (cells > 1 && !declares) {
         throw new WrongItem(
             i + 1L,
-            "stands above the header in line "
-                + begun
-                + " and would not be loaded: "
-                + excerpt(row));
+            "precedes the header on line " + begun + " and would not be loaded: " + excerpt(row));
       }
     }
   }
@@ -118,14 +115,14 @@ final class TableItems implements Items {
     for (String name : header) {
       boolean wanted = name.equals("key") || name.equals("value");
       if (wanted && names.contains(name)) {
-        throw new WrongItem(begun, "names the column " + name + " twice");
+        throw new WrongItem(begun, "contains the column " + name + " twice");
       }
       if (!wanted && !name.isEmpty() && !name.equals("revision") && !isIgnored(name)) {
         throw new WrongItem(
             begun,
-            "has the column \""
+            "has the unknown column \""
                 + name
-                + "\", which would not be loaded: leave only key and value, or say --ignore "
+                + "\". Keep only key and value, or pass --ignore "
                 + name);
       }
       names.add(name);
@@ -152,18 +149,18 @@ final class TableItems implements Items {
             begun,
             "has more cells than the header: "
                 + excerpt(cells.get(i))
-                + " belongs to no column; a text with a separator in it wants quotes around it");
+                + " belongs to no column. Quote values that contain the separator");
       }
     }
     if (IntStream.range(0, cells.size())
         .allMatch(i -> cells.get(i).strip().equalsIgnoreCase(names.get(i)))) {
-      throw new WrongItem(begun, "repeats the header: take it out, if two files were joined");
+      throw new WrongItem(begun, "repeats the header. Remove it if two files were concatenated");
     }
     int key = names.indexOf("key");
     int value = names.indexOf("value");
     if (cells.size() <= Math.max(key, value)) {
       throw new WrongItem(
-          begun, "has " + cells.size() + " of the " + names.size() + " cells that the header has");
+          begun, "has " + cells.size() + " of the " + names.size() + " expected cells");
     }
     if (cells.get(key).isEmpty()) {
       throw new WrongItem(begun, "has a value without a key");
@@ -238,8 +235,7 @@ final class TableItems implements Items {
     if (letter != separator && letter != '\n' && letter != '\r' && letter != END) {
       throw new WrongItem(
           line,
-          "has text behind a closing quote: within quotes, a quote is written twice, as in"
-              + " \"5\"\" pipe\"");
+          "has text after a closing quote. Escape a quote by doubling it, as in \"5\"\" pipe\"");
     }
     return lineEnd(letter);
   }
@@ -261,7 +257,8 @@ final class TableItems implements Items {
   private static void append(StringBuilder cell, int letter, long opened) {
     if (cell.length() >= CELL_LETTERS_MAX) {
       throw new WrongItem(
-          opened, "has a text that is longer than any value may be: is a closing quote missing?");
+          opened,
+          "has a cell that exceeds the maximum value size. Check for a missing closing quote");
     }
     cell.append((char) letter);
   }

@@ -19,13 +19,13 @@ import picocli.CommandLine.Option;
 /** {@code quorate admin backup}: copies a running group's state to a file or bucket. */
 @Command(
     name = "backup",
-    description = "Copies the state of a running group into a file or a bucket.",
+    description = "Backs up a running group to a file or a bucket.",
     footer = {
       "",
-      "Everything that was acknowledged before is in it: state, sessions, timers and effects."
-          + " Taken from a follower if there is one; the group goes on meanwhile.",
-      "A bucket is reached as the section backup.s3 of --config says, or else its section s3:"
-          + " region, endpoint, credentials."
+      "The backup includes all previously acknowledged commands: state, sessions, timers and"
+          + " effects. It is taken from a follower if possible, and the group stays available.",
+      "The bucket's region, endpoint and credentials come from the backup.s3 section of --config,"
+          + " or else from its s3 section."
     })
 public final class BackupCommand extends Subcommand {
   @Mixin private GroupOptions group;
@@ -34,13 +34,13 @@ public final class BackupCommand extends Subcommand {
       names = "--to",
       required = true,
       paramLabel = "<backup>",
-      description = "A file, or s3://bucket/prefix; there must be none yet.")
+      description = "A file or s3://bucket/prefix that does not exist yet.")
   private String to;
 
-  @Option(names = "--dry-run", description = "Only say what would be done.")
+  @Option(names = "--dry-run", description = "Print the plan without changing anything.")
   private boolean dryRun;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
   @Override
@@ -57,7 +57,7 @@ public final class BackupCommand extends Subcommand {
         out.println(
             json
                 ? BackupFormats.json(to, taken).toString()
-                : to + " has " + BackupFormats.sentence(taken));
+                : to + " contains " + BackupFormats.sentence(taken));
       }
     }
     return 0;
@@ -86,6 +86,6 @@ public final class BackupCommand extends Subcommand {
             + intent.to()
             + (intent.aboutBytes() == 0
                 ? ""
-                : ", about " + Formats.bytes(intent.aboutBytes()) + " going by its last snapshot"));
+                : ", about " + Formats.bytes(intent.aboutBytes()) + " based on its last snapshot"));
   }
 }

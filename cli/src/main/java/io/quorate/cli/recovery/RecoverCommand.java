@@ -27,22 +27,22 @@ import picocli.CommandLine.Option;
 /** {@code quorate recover}: recovers from a lost disk or a lost majority. */
 @Command(
     name = "recover",
-    description = "Brings back a replica whose disk is lost, or a group that has lost a majority.",
+    description = "Recovers a replica that lost its disk, or a group that lost its majority.",
     footer = {
       "",
-      "--amnesia: a replica that came back without its memory would deny what it has acknowledged,"
-          + " so the others refuse it. After this command its next start recovers instead: it takes"
-          + " part in nothing until enough healthy replicas have told it where the group is, and it"
-          + " has their log. Never do this for more replicas than the group may lose.",
-      "--force-members: when a majority is lost for good, one survivor becomes a group of its own"
-          + " with all that it has; what only the others had is lost. Take the survivor with the"
-          + " longest log. A backup may be newer: see quorate admin restore.",
-      "With backend = s3 nothing is to be recovered."
+      "--lost-disk: a replica with an empty disk has lost writes that it acknowledged, so its peers"
+          + " reject it. After this command, it starts in recovery mode. It is excluded from the"
+          + " quorum until enough healthy replicas have responded and it has copied their log."
+          + " Never recover more replicas than the group can afford to lose.",
+      "--force-members: after the permanent loss of a majority, makes one surviving replica the"
+          + " only member. Writes that only the other replicas had are lost. Choose the survivor"
+          + " with the longest log. A backup may be newer: see quorate admin restore.",
+      "Groups with backend = s3 need no recovery."
     })
 public final class RecoverCommand extends Subcommand {
   @Option(
-      names = "--amnesia",
-      description = "Confirms that everything this replica had on its disk is lost for good.")
+      names = {"--lost-disk", "--amnesia"},
+      description = "Confirm that this replica's data is permanently lost.")
   private boolean amnesia;
 
   @Option(
@@ -52,42 +52,37 @@ public final class RecoverCommand extends Subcommand {
       description = "Configuration of the group (HOCON).")
   private Path config;
 
-  @Option(
-      names = "--node",
-      paramLabel = "<name>",
-      description = "Which of the members has lost its disk.")
+  @Option(names = "--node", paramLabel = "<name>", description = "The member that lost its disk.")
   private @Nullable String node;
 
   @Option(
       names = "--force-members",
       paramLabel = "<name>",
-      description = "The survivor that is to go on alone; run this on its machine.")
+      description = "The surviving replica that becomes the only member. Run this on its machine.")
   private @Nullable String survivor;
 
   @Option(
       names = "--dry-run",
-      description = "With --force-members: only say what the survivor has, and what would be lost.")
+      description = "With --force-members: print the plan without changing anything.")
   private boolean dryRun;
 
-  @Option(
-      names = "--yes",
-      description = "With --force-members: the answer to its question, for scripts.")
+  @Option(names = "--yes", description = "With --force-members: do not ask for confirmation.")
   private boolean yes;
 
-  @Option(names = "--json", description = "With --force-members: one JSON object.")
+  @Option(names = "--json", description = "With --force-members: print one JSON object.")
   private boolean json;
 
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Setting that wins over the file, as for serve; repeatable.")
+      description = "Override a setting, as for serve; repeatable.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Override
   public Integer call() throws IOException {
     if (survivor != null && (amnesia || node != null)) {
       throw CommandFailure.wrongUse(
-          "--force-members names the survivor itself, and goes with neither --amnesia nor --node");
+          "--force-members cannot be combined with --lost-disk or --node");
     }
     return survivor == null
         ? recoverDisk()
@@ -111,11 +106,11 @@ public final class RecoverCommand extends Subcommand {
       talk.println(
           "it would be the only member, instead of "
               + last.members()
-              + ": what the others acknowledged and it never got is lost for good");
+              + ". Any acknowledged write that it did not receive is permanently lost");
       talk.println("epochs and indexes would continue above " + last.continuesAbove());
       ClockWarning.ifBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
-        Confirmation.require("write yes to go on: ", talk);
+        Confirmation.require("Type yes to continue: ", talk);
       }
       if (json) {
         ObjectNode object = Json.object();
@@ -157,8 +152,8 @@ public final class RecoverCommand extends Subcommand {
   private int recoverDisk() {
     if (!amnesia) {
       throw CommandFailure.wrongUse(
-          "recover wants --amnesia, which says that the disk of this replica is lost for good; if"
-              + " its newest files are left, put them in place instead");
+          "pass --lost-disk to confirm that this replica's data is permanently lost. If its latest"
+              + " files still exist, put them back instead");
     }
     String name = node;
     if (name == null) {
@@ -170,8 +165,8 @@ public final class RecoverCommand extends Subcommand {
     PrintWriter out = out();
     out.println(lost + " of group " + effective.group() + " is prepared in " + directory + ":");
     out.println(
-        "its next start takes part in nothing until enough healthy replicas, the leader among them,"
-            + " have answered, and it has their log");
+        "after it starts, it is excluded from the quorum until enough healthy replicas, including"
+            + " the leader, have responded and it has copied their log");
     out.println("start it with: " + serve(lost));
     return 0;
   }

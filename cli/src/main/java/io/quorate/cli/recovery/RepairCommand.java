@@ -54,7 +54,7 @@ public final class RepairCommand extends Subcommand {
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Overrides a setting of the file, as for serve; repeatable.")
+      description = "Override a setting, as for serve; repeatable.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Override

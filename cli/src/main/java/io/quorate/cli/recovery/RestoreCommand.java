@@ -27,14 +27,13 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate admin restore}: creates a new group from a backup. */
 @Command(
     name = "restore",
-    description = "Makes a new group of a backup; of any backend, whatever the old one had.",
+    description = "Creates a new group from a backup. The new group can use any backend.",
     footer = {
       "",
-      "With raft, vsr and paxos it prepares the data directories of all members that have addresses"
-          + " of this machine. Those elsewhere are prepared there, with the number of the restore"
-          + " that this command prints; start the group when all are. With s3 the group is in the"
-          + " bucket afterwards.",
-      "Refuses a folder or a prefix that holds a group already."
+      "With raft, vsr and paxos, prepares the data directories of all members on this machine."
+          + " Repeat it on the other machines with the printed --restore number, then start the"
+          + " group. With s3, restores the group into the bucket.",
+      "Fails if the directory or prefix already contains a group."
     })
 public final class RestoreCommand extends Subcommand {
   @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
@@ -50,25 +49,25 @@ public final class RestoreCommand extends Subcommand {
   @Option(
       names = "--node",
       paramLabel = "<name>",
-      description = "Prepare this member only, whatever its address.")
+      description = "Prepare only this member, even if its address is not local.")
   private @Nullable String node;
 
   @Option(
       names = "--restore",
       paramLabel = "<number>",
-      description = "Number of the restore, as printed where the first member was prepared.")
+      description = "The restore number that was printed for the first member.")
   private @Nullable Long restore;
 
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Setting that wins over the file, as for serve; repeatable.")
+      description = "Override a setting, as for serve; repeatable.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
-  @Option(names = "--dry-run", description = "Only say what would be done.")
+  @Option(names = "--dry-run", description = "Print the plan without changing anything.")
   private boolean dryRun;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
   @Override
@@ -100,7 +99,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   private void print(RestorePlan plan, PrintWriter out) {
-    out.println(from + " has " + BackupFormats.sentence(plan.manifest()));
+    out.println(from + " contains " + BackupFormats.sentence(plan.manifest()));
     String verb = dryRun ? "would be" : "is";
     if (plan.folders().isEmpty()) {
       out.println("group " + plan.group() + " (" + plan.backend() + ") " + verb + " in its bucket");
@@ -118,10 +117,10 @@ public final class RestoreCommand extends Subcommand {
                     + " prepared in "
                     + folder));
     out.println(
-        "epochs go on above " + plan.epoch() + ", indices of commands above " + plan.index());
+        "epochs continue above " + plan.epoch() + ", and command indexes above " + plan.index());
     List<NodeId> elsewhere = plan.elsewhere();
     if (!elsewhere.isEmpty()) {
-      out.println("prepare the others where they are, before any is started:");
+      out.println("before you start any replica, prepare the other members on their machines:");
       elsewhere.forEach(member ->
           out.println(
               "  quorate admin restore "

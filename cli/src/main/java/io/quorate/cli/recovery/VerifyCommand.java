@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate admin verify}: verifies a backup's checksums. */
 @Command(
     name = "verify",
-    description = "Reads a backup to its end and compares all its checksums.",
-    footer = {"", "Ends with 1 if it is damaged, and says what is wrong with it."})
+    description = "Verifies all checksums of a backup.",
+    footer = {"", "If the backup is damaged, prints the reason and exits with status 1."})
 public final class VerifyCommand extends Subcommand {
   @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
   private String from;
@@ -26,13 +26,13 @@ public final class VerifyCommand extends Subcommand {
   @Option(
       names = "--config",
       paramLabel = "<file>",
-      description = "Configuration that says how a bucket is reached.")
+      description = "Configuration file with the bucket's connection settings.")
   private @Nullable Path config;
 
-  @Option(names = "--dry-run", description = "Only read what the backup says of itself.")
+  @Option(names = "--dry-run", description = "Read only the backup's manifest.")
   private boolean dryRun;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
   @Override
@@ -53,7 +53,7 @@ public final class VerifyCommand extends Subcommand {
     } else {
       out.println(
           from
-              + (dryRun ? " says that it has " : " is whole: ")
+              + (dryRun ? " was not verified; its manifest lists " : " is intact: ")
               + BackupFormats.sentence(manifest));
     }
     return 0;

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 /** {@code quorate s3}: runs a development S3 server, or checks whether a bucket is safe to use. */
 @Command(
     name = "s3",
-    description = "Serves S3 for development, finds out whether a bucket can be relied upon.",
+    description = "Runs an S3 server for development, or tests whether a bucket is safe to use.",
     subcommands = {S3Commands.Serve.class, S3Commands.Probe.class})
 public final class S3Commands extends CommandGroup {
 
@@ -44,23 +44,24 @@ public final class S3Commands extends CommandGroup {
       description = "Runs a small S3 server on the loopback interface until SIGTERM or SIGINT.",
       footer = {
         "",
-        "Every bucket that is asked for is there, and any credentials do: aws, boto3, s3cmd"
-            + " and rclone work on it. For development and tests, not for data that matters.",
-        "Faults are shares of requests: --faults errors=0.01,lost=0.01,late=0.01,seed=7; there are"
-            + " throttled, conflicts and slow-lists, too."
+        "Creates buckets on demand and accepts any credentials. Works with aws, boto3, s3cmd and"
+            + " rclone. Do not use it for production data.",
+        "Fault rates are fractions of all requests: --faults"
+            + " errors=0.01,lost=0.01,late=0.01,seed=7. Other faults are throttled, conflicts and"
+            + " slow-lists."
       })
   static final class Serve extends Subcommand {
     @Option(
         names = "--port",
         paramLabel = "<port>",
         defaultValue = "9000",
-        description = "Port to listen at; 0: any that is free (default: ${DEFAULT-VALUE}).")
+        description = "Port to listen on, or 0 for any free port (default: ${DEFAULT-VALUE}).")
     private int port;
 
     @Option(
         names = "--folder",
         paramLabel = "<dir>",
-        description = "Folder that keeps the objects; without it they are in memory.")
+        description = "Directory that stores the objects (default: in memory).")
     private @Nullable Path folder;
 
     @Option(
@@ -76,7 +77,7 @@ public final class S3Commands extends CommandGroup {
         names = "--faults",
         paramLabel = "<name=share,...>",
         defaultValue = "",
-        description = "What goes wrong, and how often.")
+        description = "Faults to inject, and their rates.")
     private String faults;
 
     @Override
@@ -87,7 +88,7 @@ public final class S3Commands extends CommandGroup {
       PrintWriter out = out();
       out.printf(
           Locale.ROOT,
-          "ready: S3 at %s, objects %s, latency %s; any credentials do%n",
+          "ready: S3 at %s, objects %s, latency %s; any credentials are accepted%n",
           endpoint.uri(),
           folder == null ? "in memory" : "in " + folder,
           latency.name().toLowerCase(Locale.ROOT));
@@ -112,20 +113,20 @@ public final class S3Commands extends CommandGroup {
 
   @Command(
       name = "probe",
-      description = "Finds out whether a bucket keeps what consensus rests on.",
+      description = "Tests whether a bucket provides the guarantees that consensus requires.",
       footer = {
         "",
-        "Asks for each promise and lets writers race, on scratch keys that it deletes again: some"
-            + " 10,000 requests within two minutes, or 1,500 with --quick. Credentials are those of"
-            + " the AWS SDK's default chain: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a"
-            + " profile, a role.",
-        "Ends with 0 if the bucket is fit, with 1 if it is not or cannot be reached."
+        "Tests each guarantee, also with concurrent writers, on temporary keys that it deletes"
+            + " afterwards. Sends about 10,000 requests within two minutes, or 1,500 with --quick."
+            + " Uses the AWS default credential chain: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
+            + " a profile, or a role.",
+        "Exits with status 1 if the bucket fails the probe or is unreachable."
       })
   static final class Probe extends Subcommand {
     @Option(
         names = "--endpoint",
         paramLabel = "<url>",
-        description = "Server of the bucket; without it Amazon's of the region.")
+        description = "URL of the S3 server (default: Amazon's regional endpoint).")
     private @Nullable String endpoint;
 
     @Option(names = "--bucket", required = true, paramLabel = "<name>", description = "The bucket.")
@@ -135,7 +136,7 @@ public final class S3Commands extends CommandGroup {
         names = "--prefix",
         paramLabel = "<prefix>",
         defaultValue = "quorate-probe/",
-        description = "What scratch keys begin with (default: ${DEFAULT-VALUE}).")
+        description = "Prefix of the temporary keys (default: ${DEFAULT-VALUE}).")
     private String prefix;
 
     @Option(names = "--region", paramLabel = "<name>", description = "Region of the bucket.")
@@ -143,18 +144,20 @@ public final class S3Commands extends CommandGroup {
 
     @Option(
         names = "--no-checksums",
-        description = "For servers that do not take x-amz-checksum-crc32c.")
+        description = "Omit x-amz-checksum-crc32c, for servers that reject it.")
     private boolean noChecksums;
 
     @Option(
         names = "--quoted-etags",
-        description = "For servers that want the ETag of If-Match in quotes.")
+        description = "Quote the ETag in If-Match, for servers that require it.")
     private boolean quotedEtags;
 
-    @Option(names = "--quick", description = "As at the start of a node: about two seconds.")
+    @Option(
+        names = "--quick",
+        description = "Run only the short probe that a node runs at startup (about two seconds).")
     private boolean quick;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
     @Override
@@ -222,9 +225,10 @@ public final class S3Commands extends CommandGroup {
       }
       table.print(out);
       out.println();
-      out.println(refusal.orElse(access.place() + " is fit: nothing was found against it"));
+      out.println(refusal.orElse(access.place() + " passed the probe"));
       if (!report.leftBehind().isEmpty()) {
-        out.println("left behind: " + String.join(", ", report.leftBehind()));
+        out.println(
+            "temporary keys that were not deleted: " + String.join(", ", report.leftBehind()));
       }
     }
 

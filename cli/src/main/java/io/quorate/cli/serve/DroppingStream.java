@@ -88,7 +88,7 @@ public final class DroppingStream extends OutputStream {
     try {
       long lost = dropped.get();
       if (lost > 0) {
-        String told = "quorate: " + lost + " lines were dropped here: nobody read them in time";
+        String told = "quorate: " + lost + " lines were dropped because the output was blocked";
         out.write((told + System.lineSeparator()).getBytes(charset));
         dropped.addAndGet(-lost);
       }

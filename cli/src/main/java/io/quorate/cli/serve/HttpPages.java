@@ -61,11 +61,11 @@ final class HttpPages implements AutoCloseable {
       pages = new HttpPages(HttpServer.create(new InetSocketAddress(at.host(), at.port()), 0));
     } catch (IOException | IllegalArgumentException e) {
       throw new StartException(
-          "cannot answer HTTP on "
+          "cannot serve HTTP on "
               + at
               + ": "
               + e.getMessage()
-              + "; set quorate.http to a free port of this machine, or leave it out",
+              + "; set quorate.http to a free port on this machine, or remove the setting",
           e);
     }
     pages.server.setExecutor(pages.threads);
@@ -102,13 +102,13 @@ final class HttpPages implements AutoCloseable {
 
   private Page page(String method, String path) {
     if (!method.equals("GET") && !method.equals("HEAD")) {
-      return new Page(405, TEXT, "only GET is answered here\n");
+      return new Page(405, TEXT, "method not allowed; use GET or HEAD\n");
     }
     return switch (path) {
       case "/metrics" -> new Page(200, PROMETHEUS, registry.scrape());
       case "/health" -> state(false);
       case "/ready" -> state(true);
-      default -> new Page(404, TEXT, "there are /metrics, /health and /ready\n");
+      default -> new Page(404, TEXT, "not found; use /metrics, /health or /ready\n");
     };
   }
 

@@ -35,13 +35,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "serve",
     description =
-        "Runs one replica, of the key-value store unless told otherwise, until SIGTERM or SIGINT.",
+        "Runs one replica until SIGTERM or SIGINT. The default state machine is a key-value store.",
     footer = {
       "",
-      "Prints one line on standard output when it is ready to serve. Role changes and faults are"
-          + " logged to standard error; logging.level = debug in the file shows more, at once.",
-      "Ends with 0 after SIGTERM, with 1 if the replica stopped itself because of a fault, with 2"
-          + " if it cannot start with this configuration, port or data directory."
+      "Prints one line to standard output when it is ready. Role changes and faults are logged to"
+          + " standard error. For more detail, set logging.level = debug in the file; no restart is"
+          + " needed.",
+      "Exit status: 0 after SIGTERM, 1 if the replica halted because of a fault, 2 if the"
+          + " configuration, port or data directory is unusable."
     })
 public final class ServeCommand extends Subcommand {
   private static final long FIRST_LOOK_MILLIS = 10;
@@ -60,7 +61,7 @@ public final class ServeCommand extends Subcommand {
       names = "--node",
       required = true,
       paramLabel = "<name>",
-      description = "Which of the members to be.")
+      description = "The name of this replica.")
   private String node;
 
   @Option(
@@ -69,34 +70,32 @@ public final class ServeCommand extends Subcommand {
       fallbackValue = "",
       paramLabel = "<host:port>",
       description =
-          "Join a group that runs, listening here; without an address, as the configuration says."
-              + " Waits until quorate admin add or replace names this node, unless backend = s3.")
+          "Join a running group and listen on this address; default: the configured address. Unless"
+              + " backend = s3, waits for quorate admin add or replace.")
   private @Nullable String join;
 
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Setting that wins over the file, such as raft.pre-vote=false; repeatable.")
+      description = "Override a setting, such as raft.pre-vote=false; repeatable.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(
       names = "--machine",
       paramLabel = "<class>",
-      description = "Replicate a state machine of your own instead of the key-value store.")
+      description = "The state machine class to run instead of the key-value store.")
   private @Nullable String machine;
 
   @Option(
       names = "--jars",
       defaultValue = "",
       paramLabel = "<path>",
-      description =
-          "Where that class and what it needs are: jars, or folders of them, like a"
-              + " class path.")
+      description = "Class path of the state machine: jars, or directories that contain jars.")
   private String jars;
 
   @Option(
       names = "--print-config",
-      description = "Print all settings in force, defaults included, and end.")
+      description = "Print the effective configuration, including defaults, and exit.")
   private boolean printConfig;
 
   @Override
@@ -141,16 +140,16 @@ public final class ServeCommand extends Subcommand {
           effective.node()
               + " is no longer a member of group "
               + effective.group()
-              + "; nothing needs "
+              + "; the directory "
               + effective.dataDirectory()
-              + " any more");
+              + " is no longer needed");
       failed.set(true); // suppresses the shutdown hook's message
       replica.close();
       return 0;
     }
     if (fault != null) {
       failed.set(true);
-      throw CommandFailure.failed(effective.node() + " stopped itself: " + fault);
+      throw CommandFailure.failed(effective.node() + " halted: " + fault);
     }
     hook.join();
     return 0;
@@ -212,9 +211,9 @@ public final class ServeCommand extends Subcommand {
     QuorateConfig config = replica.config();
     if (replica.belonging() == QuorateNode.Belonging.WAITS) {
       return status.self()
-          + " waits to be taken into group "
+          + " is waiting to become a member of group "
           + config.group()
-          + ": run quorate admin add "
+          + ". Run quorate admin add "
           + status.self()
           + "="
           + replica.address()
@@ -228,15 +227,19 @@ public final class ServeCommand extends Subcommand {
       return status.self() + " is still applying its log";
     }
     if (config.backend().equals("s3")) { // an S3 replica does not depend on its peers
-      return status.self() + " waits for its object store: " + status.roleReason();
+      return status.self() + " is waiting for its object store: " + status.roleReason();
     }
     if (status.role() == Role.RECOVERING) {
       return status.self()
-          + " takes part in nothing until it is mended: "
+          + " is excluded from the quorum until it is repaired: "
           + status.roleReason()
-          + (config.members().size() == 1 ? "; nobody else has it: see quorate admin inspect" : "");
+          + (config.members().size() == 1
+              ? "; there is no other replica to repair it from. See quorate admin inspect"
+              : "");
     }
-    return status.self() + " has no leader yet and waits for a majority: " + status.roleReason();
+    return status.self()
+        + " has no leader yet and is waiting for a majority: "
+        + status.roleReason();
   }
 
   private static String readyLine(QuorateNode replica, ReplicaReport report) {

@@ -62,15 +62,11 @@ final class ServeLog {
       if (wanted != level) {
         level = wanted;
         all.setLevel(Level.INFO); // make the next line visible at any level
-        all.info("the log level is {} from now on", wanted);
+        all.info("log level changed to {}", wanted);
         all.setLevel(Level.toLevel(wanted.name()));
       }
     } catch (ConfigurationException e) {
-      all.warn(
-          "{} has changed and cannot be used; the log level stays {}: {}",
-          file,
-          level,
-          Failures.sentence(e));
+      all.warn("cannot reload {}; the log level stays {}: {}", file, level, Failures.sentence(e));
     }
   }
 

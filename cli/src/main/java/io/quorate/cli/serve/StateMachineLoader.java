@@ -42,13 +42,13 @@ final class StateMachineLoader {
       if (!StateMachineNames.matches(before, machine.name())) {
         throw CommandFailure.wrongUse(
             dataDirectory
-                + " is the data of "
+                + " belongs to the state machine "
                 + before
-                + ", this is "
+                + ", not to "
                 + machine.name()
                 + (machine instanceof KvStateMachine
-                    ? ": say --machine, as before"
-                    : ": start that one, or begin anew with another data-dir or group"));
+                    ? ". Pass the original class with --machine"
+                    : ". Start the original state machine, or use another data-dir or group"));
       }
     } catch (IOException e) {
       throw CommandFailure.failed(note + " cannot be read: " + e.getMessage());
@@ -89,7 +89,7 @@ final class StateMachineLoader {
 
   private static void add(Path place, List<URL> urls) {
     if (!Files.exists(place)) {
-      throw CommandFailure.wrongUse("--jars: there is no " + place);
+      throw CommandFailure.wrongUse("--jars: cannot find " + place);
     }
     try {
       urls.add(place.toUri().toURL());
@@ -116,16 +116,16 @@ final class StateMachineLoader {
       return (StateMachine) kind.getConstructor().newInstance();
     } catch (ClassNotFoundException e) {
       throw CommandFailure.wrongUse(
-          "--machine: there is no class "
+          "--machine: cannot find class "
               + name
-              + (places.isBlank() ? "; say in which jar it is, by --jars" : " in " + places)
-              + "; its name begins with its package, as in example.Accounts");
+              + (places.isBlank() ? ". Pass its jar with --jars" : " in " + places)
+              + ". Use the fully qualified name, such as example.Accounts");
     } catch (NoSuchMethodException | InstantiationException | IllegalAccessException e) {
-      throw wrong(name, "must be public, with a public constructor that takes nothing");
+      throw wrong(name, "must be public and have a public no-argument constructor");
     } catch (InvocationTargetException e) {
-      throw wrong(name, "cannot be made: " + e.getCause());
+      throw wrong(name, "cannot be instantiated: " + e.getCause());
     } catch (LinkageError e) {
-      throw wrong(name, "cannot be loaded, a jar of what it needs may be missing: " + e);
+      throw wrong(name, "cannot be loaded; a dependency may be missing from --jars: " + e);
     }
   }
 

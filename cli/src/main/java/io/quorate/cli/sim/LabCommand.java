@@ -25,11 +25,11 @@ import picocli.CommandLine.Option;
 /** {@code quorate lab}: serves the interactive protocol lab and opens it in a browser. */
 @Command(
     name = "lab",
-    description = "Shows the protocols at work in a browser: predict, watch, change the story.",
+    description = "Opens an interactive visualization of the protocols in a browser.",
     footer = {
       "",
-      "Serves the page on the loopback interface until SIGTERM or SIGINT. It loads nothing from"
-          + " elsewhere: any web server can offer the same folder."
+      "Serves the page on the loopback interface until SIGTERM or SIGINT. The page is"
+          + " self-contained, so any web server can host its directory."
     })
 public final class LabCommand extends Subcommand {
   /**
@@ -43,10 +43,10 @@ public final class LabCommand extends Subcommand {
       names = "--port",
       paramLabel = "<port>",
       defaultValue = "0",
-      description = "Port to listen at; 0: any that is free (default: ${DEFAULT-VALUE}).")
+      description = "Port to listen on, or 0 for any free port (default: ${DEFAULT-VALUE}).")
   private int port;
 
-  @Option(names = "--no-open", description = "Only say where the page is.")
+  @Option(names = "--no-open", description = "Print the URL without opening a browser.")
   private boolean noOpen;
 
   @Override
@@ -75,8 +75,7 @@ public final class LabCommand extends Subcommand {
     Path folder = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
     if (folder == null) {
       throw CommandFailure.wrongUse(
-          "the page of the lab is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page"
-              + " -am");
+          "the lab page is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page -am");
     }
     return folder;
   }
@@ -100,7 +99,7 @@ public final class LabCommand extends Subcommand {
       return server;
     } catch (UncheckedIOException e) {
       throw CommandFailure.wrongUse(
-          "cannot listen at port "
+          "cannot listen on port "
               + port
               + ": "
               + Objects.requireNonNullElse(e.getCause(), e).getMessage()

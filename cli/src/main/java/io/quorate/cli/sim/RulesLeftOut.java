@@ -63,12 +63,12 @@ final class RulesLeftOut extends ClassLoader {
 
   /** Explains how disabling the rule caused a failure. */
   static String whatBroke(Rule rule, String failure) {
-    return rule.whyItBroke() + " So this went wrong: " + Rule.plain(failure);
+    return rule.whyItBroke() + " Result: " + Rule.plain(failure);
   }
 
   /** Returns the message for runs that passed although the rule was disabled. */
   static String nothingBroke(Rule rule) {
-    return "Nothing went wrong without the rule \"%s\" here. Try: %s"
+    return "This run found no violation without the rule \"%s\". Try: %s"
         .formatted(rule.heading(), story(rule));
   }
 
@@ -91,7 +91,7 @@ final class RulesLeftOut extends ClassLoader {
       Object command = loader.loadClass(main).getMethod("commandLine").invoke(null);
       return ((CommandLine) command).setOut(root.getOut()).setErr(root.getErr()).execute(args);
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError("the copies of the protocols cannot be run", e);
+      throw new LinkageError("cannot load the protocol classes for --without", e);
     } finally {
       thread.setContextClassLoader(before);
     }

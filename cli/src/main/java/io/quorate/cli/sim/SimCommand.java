@@ -52,17 +52,17 @@ import picocli.CommandLine.ParseResult;
     name = "sim",
     sortOptions = false,
     description = {
-      "Runs groups of replicas in a simulated world with faults and checks every history.",
+      "Simulates replica groups under injected faults and checks every history.",
       "",
-      "The code is that which runs in production; network, disks, clocks and machines are"
-          + " simulated. The same seed gives the same run, event by event."
+      "Runs the production code with a simulated network, disks, clocks and machines. The same seed"
+          + " always produces the same run."
     },
     footer = {
       "",
-      "Ends with 1 if anything does not hold or a check finds no verdict. The first seed that fails"
-          + " is made smaller and written down: a scenario to run again, with its annotated trace.",
-      "A scenario holds seed, time, base, network, nodes, quorum, clients, errands, advanced,"
-          + " each on a line, and one fault a line, such as: at 2s crash leader for 500ms"
+      "Exits with status 1 if a check fails or is inconclusive. The first failing run is minimized"
+          + " and saved as a scenario file with an annotated trace.",
+      "A scenario file has one setting (seed, time, base, network, nodes, quorum, clients, errands,"
+          + " advanced) or fault per line, such as: at 2s crash leader for 500ms"
     })
 public final class SimCommand extends Subcommand {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
@@ -77,7 +77,7 @@ public final class SimCommand extends Subcommand {
       paramLabel = "<name>",
       defaultValue = "raft",
       description =
-          "Protocol, or all: each under the same workload and the same faults; default"
+          "The protocol, or all to run each with the same workload and faults; default"
               + " ${DEFAULT-VALUE}.")
   private String backend;
 
@@ -85,13 +85,13 @@ public final class SimCommand extends Subcommand {
       names = "--seed",
       paramLabel = "<n|a..b>",
       converter = SeedRange.Converter.class,
-      description = "One world, or one for each seed of a range; default 1.")
+      description = "A seed, or a range with one simulation per seed; default 1.")
   private @Nullable SeedRange givenSeeds;
 
   @Option(
       names = "--time",
       paramLabel = "<time>",
-      description = "Virtual time under faults; default 60s.")
+      description = "Simulated time during which faults are injected; default 60s.")
   private @Nullable Duration givenTime;
 
   @Option(
@@ -105,14 +105,15 @@ public final class SimCommand extends Subcommand {
   @Option(
       names = "--scenario",
       paramLabel = "<file>",
-      description = "A world of one's own instead of a drawn one; --seed and --time replace its.")
+      description =
+          "Run this scenario file instead of a random one. --seed and --time override it.")
   private @Nullable Path scenario;
 
   @Option(
       names = "--without",
       paramLabel = "<rule|list>",
       description =
-          "Leave a rule out of the protocols, to see what it is for; list: names all rules.")
+          "Disable a protocol rule to see why it is needed. Pass list to print all rules.")
   private @Nullable String without;
 
   @Option(
@@ -121,17 +122,17 @@ public final class SimCommand extends Subcommand {
       defaultValue = "30s",
       converter = TimeBox.class,
       description =
-          "How long to make the first failing run smaller; default ${DEFAULT-VALUE}. The result"
-              + " goes to the file of --trace, else to quorate-sim-<backend>-seed-<n>.txt.")
+          "Time limit for minimizing the first failing run; default ${DEFAULT-VALUE}. The result is"
+              + " written to the --trace file, or else to quorate-sim-<backend>-seed-<n>.txt.")
   private Duration minimise;
 
   @Option(
       names = "--trace",
       paramLabel = "<file>",
       description =
-          "Write every event of a single run, with --backend all what the runs come to side by"
-              + " side; or, of the first that fails, the smaller one (with --minimise none: every"
-              + " event).")
+          "Write the events of a single run to this file, or a side-by-side summary with --backend"
+              + " all. After a failure, write the minimized run instead (the full run with"
+              + " --minimise none).")
   private @Nullable Path trace;
 
   @Option(names = "--columns", description = "Write the trace with a column for each replica.")
@@ -140,19 +141,19 @@ public final class SimCommand extends Subcommand {
   @Option(
       names = "--audit",
       description =
-          "Apply every command twice, on the state and on a copy of it, and compare; slower.")
+          "Check determinism by also applying each command to a copy of the state; slower.")
   private boolean audit;
 
   @Option(
       names = "--jobs",
       paramLabel = "<n>",
-      description = "Worlds at a time; default: one for each processor.")
+      description = "Number of parallel simulations; default: one per processor.")
   private int jobs = Runtime.getRuntime().availableProcessors();
 
-  @Option(names = "--keep-going", description = "Go on with the next seed after a failure.")
+  @Option(names = "--keep-going", description = "Continue with the next seed after a failure.")
   private boolean keepGoing;
 
-  @Option(names = "--json", description = "One JSON object a seed.")
+  @Option(names = "--json", description = "Print one JSON object per seed.")
   private boolean json;
 
   /** Uses all backends on the class path that provide a simulator plugin. */
@@ -207,19 +208,20 @@ public final class SimCommand extends Subcommand {
       throw CommandFailure.wrongUse("--time: must be more than 0");
     }
     if (scenario != null && givenFaults != null) {
-      throw CommandFailure.wrongUse("--faults: a scenario brings its own; leave one of them out");
+      throw CommandFailure.wrongUse("--faults cannot be combined with --scenario");
     }
     Path file = trace;
     if (columns && file == null) {
-      throw CommandFailure.wrongUse("--columns: is of --trace; name its file");
+      throw CommandFailure.wrongUse("--columns requires --trace <file>");
     }
     if (file != null) {
       Path folder = file.toAbsolutePath().getParent();
       if (Files.isDirectory(file) || (Files.exists(file) && !Files.isWritable(file))) {
-        throw CommandFailure.wrongUse("--trace: " + file + " is no file that can be written");
+        throw CommandFailure.wrongUse("--trace: " + file + " is not a writable file");
       }
       if (folder == null || !Files.isDirectory(folder) || !Files.isWritable(folder)) {
-        throw CommandFailure.wrongUse("--trace: there is no folder to write " + file + " to");
+        throw CommandFailure.wrongUse(
+            "--trace: the parent directory of " + file + " is missing or not writable");
       }
     }
   }
@@ -262,7 +264,7 @@ public final class SimCommand extends Subcommand {
       throw CommandFailure.wrongUse(
           "--backend: \""
               + backend
-              + "\" cannot be simulated; there are: "
+              + "\" cannot be simulated; available: "
               + String.join(", ", backends.keySet())
               + ", "
               + ALL);
@@ -360,7 +362,7 @@ public final class SimCommand extends Subcommand {
         }
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a simulated world failed to run", e.getCause());
+      throw new IllegalStateException("a simulation failed to run", e.getCause());
     } finally {
       pool.shutdownNow();
     }
@@ -373,7 +375,7 @@ public final class SimCommand extends Subcommand {
           .println(
               String.format(
                   Locale.ROOT,
-                  "%s worlds of %s held, %s failed, in %.1f s",
+                  "%s simulations of %s passed, %s failed, in %.1f s",
                   Formats.count(passed),
                   time.replaceAll("([0-9])([a-z])", "$1 $2"),
                   Formats.count(failed),
@@ -397,7 +399,7 @@ public final class SimCommand extends Subcommand {
     if (json) {
       print(task, result, smaller);
     } else if (smaller != null) {
-      out().println("  smaller: " + smaller.difference() + " (" + smaller.runs() + " runs)");
+      out().println("  minimized: " + smaller.difference() + " (" + smaller.runs() + " runs)");
       out().println("  " + smaller.reproduce());
       out().println("  its annotated trace is in " + smaller.file());
     }
@@ -421,10 +423,9 @@ public final class SimCommand extends Subcommand {
     } catch (IOException e) {
       PrintWriter err = err();
       err.println(
-          "quorate: the smaller run cannot be written to "
+          "quorate: cannot write the minimized run to "
               + file
-              + ": name another file"
-              + " with --trace");
+              + ". Choose another file with --trace");
       return null;
     }
     String difference = AnnotatedTrace.difference(failed.plan(), smaller.plan());

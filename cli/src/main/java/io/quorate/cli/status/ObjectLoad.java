@@ -68,7 +68,7 @@ record ObjectLoad(long overMillis, long writes, long reads, double dollars) {
   String sentence() {
     return String.format(
         Locale.ROOT,
-        "%.1f PUT/s, %.1f GET/s, $%.4f an hour at this load (over %.1f s)",
+        "%.1f PUT/s, %.1f GET/s, $%.4f per hour at this load (over %.1f s)",
         perSecond(writes),
         perSecond(reads),
         dollarsPerHour(),

@@ -35,16 +35,16 @@ import picocli.CommandLine.Option;
 /** {@code quorate status}: shows the status that each replica of a group reports. */
 @Command(
     name = "status",
-    description = "Shows all replicas of a group, those that cannot be reached included.",
+    description = "Shows the status of all replicas of a group, including unreachable ones.",
     footer = {
       "",
       "LAG counts the log entries that the leader has committed and the replica has not"
           + " applied.",
       "VERSION is the highest version that the replica's state machine supports, and ACTIVE the"
           + " version that it runs.",
-      "Requests to an object store are counted over --over; dollars are what Amazon would"
-          + " bill in an hour of the same load.",
-      "Ends with 1 if no replica that can be reached leads."
+      "Object store requests are counted during --sample-time. The cost assumes one hour of the"
+          + " same load at Amazon's prices.",
+      "Exits with status 1 if no leader is reachable."
     })
 public final class StatusCommand extends Subcommand {
   /** The number of role changes in the text output. The JSON output has all of them. */
@@ -52,16 +52,16 @@ public final class StatusCommand extends Subcommand {
 
   @Mixin private GroupOptions group;
 
-  @Option(names = "--json", description = "One JSON object instead of a table.")
+  @Option(names = "--json", description = "Print one JSON object instead of a table.")
   private boolean json;
 
   @Option(
-      names = "--over",
+      names = {"--sample-time", "--over"},
       paramLabel = "<time>",
       defaultValue = "1s",
       description =
-          "How long to watch the load of an object store, if the group has one; 0s: since the start"
-              + " of each replica; default ${DEFAULT-VALUE}.")
+          "How long to measure the object store load, if any. 0s uses each replica's uptime;"
+              + " default ${DEFAULT-VALUE}.")
   private Duration over;
 
   @Override
@@ -157,7 +157,8 @@ public final class StatusCommand extends Subcommand {
     long effects = counters.getOrDefault("effects_waiting", 0L);
     if (effects > 0) {
       Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
-      words.add(Formats.count(effects) + " effects wait, the oldest for " + Formats.time(oldest));
+      words.add(
+          Formats.count(effects) + " effects pending, the oldest for " + Formats.time(oldest));
     }
     if (counters.containsKey("effects_dead")) {
       words.add(Formats.count(counters.get("effects_dead")) + " dead letters (admin effects list)");

@@ -53,8 +53,8 @@ public final class Failures implements IExecutionExceptionHandler {
     if (cause instanceof ConsensusException known) {
       return switch (known.outcome()) {
         case APPLIED -> message + " (it was applied)";
-        case NOT_APPLIED -> message + " (it was surely not applied)";
-        case INDETERMINATE -> message + " (whether it was applied is not known)";
+        case NOT_APPLIED -> message + " (it was not applied)";
+        case INDETERMINATE -> message + " (it may or may not have been applied)";
       };
     }
     if (message != null
@@ -67,7 +67,7 @@ public final class Failures implements IExecutionExceptionHandler {
             || cause instanceof IOException)) {
       return message;
     }
-    return "unexpected: " + cause + " (set QUORATE_TRACE=1 to see where)";
+    return "unexpected error: " + cause + " (set QUORATE_TRACE=1 for a stack trace)";
   }
 
   /** Strips the wrapper exceptions that futures add to a failure. */

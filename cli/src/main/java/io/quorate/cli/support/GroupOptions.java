@@ -49,8 +49,8 @@ public final class GroupOptions {
       names = "--token-file",
       paramLabel = "<file>",
       description =
-          "File with the token by which the group knows you; without it the one that"
-              + " QUORATE_TOKEN_FILE names in the environment.")
+          "File that contains the access token; default: the environment variable"
+              + " QUORATE_TOKEN_FILE.")
   private @Nullable Path tokenFile;
 
   /** Mutually exclusive options for locating the group. */
@@ -59,14 +59,14 @@ public final class GroupOptions {
         names = "--config",
         paramLabel = "<file>",
         required = true,
-        description = "Configuration of the group; its members are asked.")
+        description = "Connect to the members listed in this configuration file.")
     private @Nullable Path config;
 
     @Option(
         names = "--connect",
         paramLabel = "<host:port,...>",
         required = true,
-        description = "Some replicas, separated by commas; the others are learnt from them.")
+        description = "Comma-separated replica addresses. The other members are discovered.")
     private @Nullable String connect;
   }
 
@@ -82,7 +82,7 @@ public final class GroupOptions {
             .withWindow(OUTSTANDING_MAX);
     Where given = where;
     if (given == null) {
-      throw new IllegalStateException("picocli demands one of --config and --connect");
+      throw new IllegalStateException("either --config or --connect is required");
     }
     if (given.config != null) {
       QuorateClient client =

@@ -42,7 +42,7 @@ public record ReplicaResponse(@Nullable ReplicaReport report, String failure, bo
   /** Explains why no leader was found. */
   public static String withoutLeader(SortedMap<NodeId, ReplicaResponse> answers) {
     if (answers.values().stream().anyMatch(answer -> answer.report() != null)) {
-      return "no replica that can be reached leads; see quorate status";
+      return "no leader is reachable; see quorate status";
     }
     Optional<String> refusal =
         answers.values().stream()
@@ -57,7 +57,7 @@ public record ReplicaResponse(@Nullable ReplicaReport report, String failure, bo
             + String.join(", ", answers.keySet().stream().map(NodeId::value).toList())
             + " can be reached: "
             + why
-            + "; if others run, name one of them in quorate.members");
+            + ". If other members are running, add one to quorate.members");
   }
 
   /** Returns the report of the leader with the highest epoch, or null if there is none. */

@@ -17,7 +17,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code admin check} and {@code admin bundle} on a running group. */
+/** Tests {@code admin check} and {@code admin bundle} on a running group. */
 class BundleCommandTest {
   @TempDir private Path folder;
 
@@ -41,9 +41,9 @@ class BundleCommandTest {
       CommandRun run =
           CommandRun.of("admin", "bundle", "--config", group.config(), "--out", file.toString());
       assertThat(run.err()).isEmpty();
-      assertThat(run.out()).startsWith(file + " is complete");
+      assertThat(run.out()).startsWith(file + " was created");
       assertThat(CommandRun.of("admin", "bundle", "--config", "x", "--out", file.toString()).err())
-          .contains(file + " exists already: name another file with --out");
+          .contains(file + " already exists. Choose another file with --out");
 
       CommandRun check = CommandRun.of("admin", "check", "--config", group.config(), "--json");
       JsonNode findings = Json.parse(check.out()).get("findings");
@@ -74,7 +74,7 @@ class BundleCommandTest {
     CommandRun run =
         CommandRun.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file.toString());
 
-    assertThat(run.err()).contains("--out: there is no folder to write " + file + " to");
+    assertThat(run.err()).contains("--out: the parent directory of " + file + " does not exist");
     assertThat(run.code()).isEqualTo(2);
   }
 
@@ -89,8 +89,8 @@ class BundleCommandTest {
                 """))
         .isEqualTo(
             """
-              backup.to = "s3://(left out)@10.0.0.1/backups"
-              s3.secret-key = "(left out)"
+              backup.to = "s3://(redacted)@10.0.0.1/backups"
+              s3.secret-key = "(redacted)"
               tls.key = node.key
             """);
   }

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator sees of effects, and does about them. */
+/** Tests {@code admin effects}. */
 @Timeout(60)
 class EffectCommandsTest {
-  /** Has each command done as an effect: its first word is the type. */
+  /** Emits each command as an effect, with the first word as the effect type. */
   private static final class Office extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -85,16 +85,16 @@ class EffectCommandsTest {
 
   private void awaitDead(long count) {
     Await.until(
-        count + " dead letters are there",
+        count + " dead letters are reported",
         () -> node.status().counters().getOrDefault("effects_dead", 0L) == count);
   }
 
   @Test
   void deadLettersAreSeenAndTriedAgainOrDropped() {
-    assertThat(run("list").out()).isEqualTo("no effects wait\n");
+    assertThat(run("list").out()).isEqualTo("there are no pending effects\n");
     submit("letter one");
     submit("letter two");
-    submit("parcel three"); // which nobody here can send
+    submit("parcel three"); // this type has no handler
     awaitDead(2);
 
     CommandRun list = run("list");
@@ -111,23 +111,24 @@ class EffectCommandsTest {
     String first = list.out().lines().skip(1).findFirst().orElseThrow().split(" ")[0];
     assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
     assertThat(CommandRun.of("status", "--config", config.toString()).out())
-        .contains("1 effects wait, the oldest for ", "2 dead letters (admin effects list)");
+        .contains("1 effects pending, the oldest for ", "2 dead letters (admin effects list)");
 
     open = true;
-    assertThat(run("retry", first).out()).isEqualTo(first + " will be attempted again\n");
+    assertThat(run("retry", first).out()).isEqualTo(first + " will be retried\n");
     awaitDead(1);
-    Await.until("the letter is sent", () -> run("show", first).code() == 1);
-    assertThat(run("drop", "--dead").out()).endsWith(" is dropped\n");
+    Await.until("the retried effect completes", () -> run("show", first).code() == 1);
+    assertThat(run("drop", "--dead").out()).endsWith(" was dropped\n");
     assertThat(run("list", "--dead").out()).isEqualTo("there are no dead letters\n");
   }
 
   @Test
   void whatIsNoEffectIsNamed() {
-    assertThat(run("retry", "7.0").out()).isEqualTo("7.0 is done, was dropped, or never was\n");
+    assertThat(run("retry", "7.0").out())
+        .isEqualTo("7.0 was not found; it may have completed or been dropped\n");
     assertThat(run("retry", "7.0").code()).isEqualTo(1);
     assertThat(run("drop", "seven").err())
         .contains("invalid effect id \"seven\". Use an id such as");
-    assertThat(run("drop").err()).contains("name effects, as in 4711.0, or say --dead");
+    assertThat(run("drop").err()).contains("pass either effect ids, such as 4711.0, or --dead");
     assertThat(run("drop", "--dead", "7.0").code()).isEqualTo(2);
   }
 }

@@ -68,7 +68,7 @@ class GroupCheckTest {
     return new Sight(report(self, backend), WALL_MILLIS, 1);
   }
 
-  /** What is found about n1, which leads. */
+  /** Returns the findings for the leader, n1. */
   private List<Finding> found(String backend) {
     return GroupCheck.of(new TreeMap<>(Map.of(N1, sight(N1, backend))), N1, null);
   }
@@ -97,7 +97,7 @@ class GroupCheckTest {
     counters.put("log_sync_p99_us", 50_000L);
     assertThat(found("raft")).allMatch(each -> each.result() == Result.OK);
     counters.put("log_sync_p99_us", 100_000L);
-    assertOnlyBad(found("raft"), "disk", "took up to 100 ms, and 50 ms are fine");
+    assertOnlyBad(found("raft"), "disk", "p99 fsync latency is 100 ms (limit: 50 ms)");
 
     SortedMap<NodeId, Sight> sights = new TreeMap<>(Map.of(N1, sight(N1, "raft")));
     assertThat(GroupCheck.of(sights, N1, Duration.ofSeconds(1)))
@@ -114,7 +114,7 @@ class GroupCheckTest {
 
     patience.heard(160 * MILLI, now);
     details.put("patience", patience.describe(now));
-    assertOnlyBad(found("vsr"), "network", "110 ms late, so a silent leader counts as gone after");
+    assertOnlyBad(found("vsr"), "network", "110 ms late, so the election timeout grew to");
     assertThat(found("vsr").get(1).why()).contains("380 ms", "vsr.view-change-timeout");
 
     // Replicas of release 5ac6dd71 use this wording.
@@ -146,7 +146,8 @@ class GroupCheckTest {
       RoleChange lost = new RoleChange(Role.CANDIDATE, epoch, null, "heard no leader");
       roles.add(new RoleHistory.Moment(WALL_MILLIS - 1_000, lost));
     }
-    assertOnlyBad(found("raft"), "leaders", "lost 4 within 10 min, the last time because: heard");
+    assertOnlyBad(
+        found("raft"), "leaders", "lost the leader 4 times in 10 min; last reason: heard");
 
     counters.put("clock_ms", WALL_MILLIS + 3_600_000); // an hour later
     assertThat(found("raft")).extracting(Finding::part).doesNotContain("leaders");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups that outlive their machines: members by command, and the way back from the last one. */
+/** Tests the membership commands and {@code recover --force-members}. */
 @Timeout(120)
 class MemberCommandsTest {
   private static final NodeId N1 = NodeId.of("n1");
@@ -84,20 +84,25 @@ class MemberCommandsTest {
       group.kill(N3);
       CommandRun replaced = admin(group, "replace", "n3", group.join("n4"));
       assertThat(replaced.err()).doesNotContain("quorate: ");
-      assertThat(replaced.out()).contains("the group has n1, n2, n4");
+      assertThat(replaced.out()).contains("the members are now n1, n2, n4");
 
       CommandRun removed = admin(group, "remove", "n1");
       assertThat(removed.out())
           .as(removed.err())
-          .contains("the group has n2, n4; n1 ends by itself");
-      Await.until("n1 knows", () -> node(group, N1).belonging() == Belonging.REMOVED);
+          .contains("the members are now n2, n4; n1 will shut down");
+      Await.until(
+          "n1 learns that it was removed", () -> node(group, N1).belonging() == Belonging.REMOVED);
 
       enough.set(true);
       long sum = written.join();
       assertThat(KvClient.reading(client.log()).get("sum", ReadConsistency.LINEARIZABLE).join())
           .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo(Long.toString(sum)));
       assertThat(admin(group, "members").out())
-          .contains("n2 ", "n4 ", "members since log entry", "none of the voters may fail now")
+          .contains(
+              "n2 ",
+              "n4 ",
+              "membership last changed at log entry",
+              "the group cannot tolerate a voter failure now")
           .doesNotContain("n1 ");
       assertThat(admin(group, "add", "n2=127.0.0.1:1").err()).contains("n2 is already a member");
     }
@@ -110,7 +115,7 @@ class MemberCommandsTest {
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
         store.put("key", "old").join();
         Await.until(
-            "n1 has it",
+            "n1 has applied the write",
             () ->
                 KvClient.reading(node(group, N1).log())
                     .get("key", ReadConsistency.local(0))
@@ -136,7 +141,7 @@ class MemberCommandsTest {
       assertThat(tried.err()).contains("nothing was changed");
       CommandRun recovered = CommandRun.of(recover);
       assertThat(recovered.code()).as(recovered.err()).isZero();
-      assertThat(recovered.out()).contains("instead of n1, n2, n3", "is lost for good");
+      assertThat(recovered.out()).contains("instead of n1, n2, n3", "is permanently lost");
 
       List.of(N1, N2, N3).forEach(group::start);
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
@@ -147,10 +152,10 @@ class MemberCommandsTest {
       }
       String n1 = String.valueOf(node(group, N1).config().members().get(N1));
       CommandRun watch = CommandRun.of("kv", "watch", "--since", "1000", "--connect", n1);
-      assertThat(watch.err()).contains("a recovery has cut the history");
+      assertThat(watch.err()).contains("a recovery truncated the history");
       assertThat(watch.code()).isEqualTo(1);
       Await.until(
-          "the others are a group of their own",
+          "the former members elect their own leader",
           () -> node(group, N2).status().protocol().leader() != null);
       assertThat(
               KvClient.reading(node(group, N1).log())
@@ -164,7 +169,7 @@ class MemberCommandsTest {
     }
   }
 
-  /** With Raft this gave two leaders of one group, which both acknowledged writes. */
+  /** Regression test: with Raft, this produced two leaders that both acknowledged writes. */
   @Test
   void aGroupOfOneDoesNotGoOnBesideTheOneThatItsEditedFileHasFounded() throws IOException {
     Path file = folder.resolve("quorate.conf");
@@ -184,7 +189,8 @@ class MemberCommandsTest {
       store.put("key", "new").join();
       assertThatThrownBy(() -> start(file, N1))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("n1 belongs to a group orders of n1, and n2 to another one")
+          .hasMessageContaining(
+              "n1 belongs to group orders with members n1, but n2 belongs to another group")
           .hasMessageContaining("move " + folder.resolve("data/orders/n1") + " away");
       assertThat(n3.belonging()).isEqualTo(Belonging.MEMBER);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All commands that talk to a group, against a real one: gRPC on loopback, RocksDB, Raft. */
+/** Tests the client commands against a real Raft group over gRPC on loopback. */
 class GroupCommandsTest {
   private static RunningGroup group;
 
@@ -65,7 +65,7 @@ class GroupCommandsTest {
     assertThat(item.get("value").textValue()).isEqualTo("hello world");
     assertThat(put.out()).contains(item.get("revision").asText());
     assertThat(run("kv", "delete", "greeting").out()).startsWith("deleted");
-    assertThat(run("kv", "delete", "greeting").out()).isEqualTo("was not there\n");
+    assertThat(run("kv", "delete", "greeting").out()).isEqualTo("key not found\n");
     assertThat(run("kv", "get", "greeting").err()).isEqualTo("quorate: there is no key greeting\n");
     assertThat(run("kv", "get", "greeting").code()).isEqualTo(1);
   }
@@ -119,8 +119,8 @@ class GroupCommandsTest {
       assertThat(astray.code()).as(astray.err()).isEqualTo(2);
       assertThat(astray.err())
           .hasLineCount(1)
-          .startsWith("quorate: the configuration is of group invoices, but node n")
-          .contains(" is of group orders")
+          .startsWith("quorate: the configuration is for group invoices, but node n")
+          .contains(" belongs to group orders")
           .endsWith("; correct the group or the addresses\n");
     }
     assertThat(run("kv", "get", "astray").code()).isEqualTo(1);
@@ -187,7 +187,7 @@ class GroupCommandsTest {
 
     CommandRun load = run("kv", "load", file.toString(), "--json");
 
-    assertThat(load.err()).contains("going on after the first 150 keys");
+    assertThat(load.err()).contains("resuming after the first 150 keys");
     assertThat(json(load).get("resumed_after").longValue()).isEqualTo(150);
     assertThat(json(load).get("repeated").longValue()).isZero();
     CommandRun changes =
@@ -229,7 +229,7 @@ class GroupCommandsTest {
 
     assertThat(table.code()).isZero();
     assertThat(table.out()).contains("NODE", "n1", "n2", "n3");
-    assertThat(table.out()).as("the table, and a detail of each").hasLineCount(7);
+    assertThat(table.out()).as("the table and the details of each replica").hasLineCount(7);
     assertThat(table.out()).contains("n3  group id: ", "; patience: ");
     assertThat(json.get("leader").textValue()).isEqualTo(leader.value());
     assertThat(json.get("replicas")).hasSize(3);
@@ -288,7 +288,7 @@ class GroupCommandsTest {
     CommandRun unknown = run("admin", "transfer", "--to", "n9");
 
     assertThat(run.out() + run.err())
-        .isEqualTo(leader + " has handed leadership over to " + target + "\n");
+        .isEqualTo(leader + " transferred leadership to " + target + "\n");
     assertThat(unknown.code()).isEqualTo(2);
     assertThat(unknown.err()).isEqualTo("quorate: n9 is not one of the members n1, n2, n3\n");
   }
@@ -300,8 +300,7 @@ class GroupCommandsTest {
     CommandRun run = run("admin", "snapshot");
 
     assertThat(run.err()).isEmpty();
-    assertThat(run.out())
-        .isEqualTo("n1 has a new snapshot\nn2 has a new snapshot\nn3 has a new snapshot\n");
+    assertThat(run.out()).isEqualTo("n1 took a snapshot\nn2 took a snapshot\nn3 took a snapshot\n");
   }
 
   private Path ndjson(String prefix, int lines) throws IOException {

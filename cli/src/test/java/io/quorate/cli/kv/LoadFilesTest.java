@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files with keys and values, as programs, spreadsheets and people make them. */
+/** Tests the file formats and encodings that {@code kv load} accepts. */
 final class LoadFilesTest {
   private static final String OBJECTS =
       """
@@ -123,8 +123,8 @@ final class LoadFilesTest {
         .isEqualTo(
             "quorate: "
                 + file
-                + ", line 2 is not UTF-8 (in windows-1252 it says \"Grüße\"): save the file as"
-                + " UTF-8, or name its encoding, as in --encoding windows-1252\n");
+                + ", line 2 is not UTF-8 (in windows-1252 it reads \"Grüße\"): save the file as"
+                + " UTF-8, or pass its encoding, such as --encoding windows-1252\n");
   }
 
   @Test

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code admin backup}, {@code verify} and {@code restore}, as an operator sees them. */
+/** Tests {@code admin backup}, {@code admin verify} and {@code admin restore}. */
 class BackupCommandsTest {
   @TempDir private Path folder;
 
@@ -43,11 +43,11 @@ class BackupCommandsTest {
       assertThat(json.path("bytes").asLong()).isPositive();
 
       CommandRun again = run("backup", "--to", backup, "--config", group.config());
-      assertThat(again.err()).contains(backup + " exists already").hasLineCount(1);
+      assertThat(again.err()).contains(backup + " already exists").hasLineCount(1);
       assertThat(again.code()).isEqualTo(1);
 
       CommandRun onto = run("restore", backup, "--config", group.config());
-      assertThat(onto.err()).contains("holds files of a replica already").hasLineCount(1);
+      assertThat(onto.err()).contains("already contains replica files").hasLineCount(1);
       assertThat(onto.code()).isEqualTo(2);
       CommandRun beside =
           run(
@@ -58,13 +58,13 @@ class BackupCommandsTest {
               "--set",
               "data-dir=" + folder.resolve("beside"));
       assertThat(beside.err())
-          .contains(" of group orders is running, and a backup makes a new group")
+          .contains(" of group orders is running, but a restore creates a new group")
           .hasLineCount(1);
       assertThat(beside.code()).isEqualTo(2);
     }
 
     CommandRun verified = run("verify", backup);
-    assertThat(verified.out()).startsWith(backup + " is whole: group orders (raft) up to");
+    assertThat(verified.out()).startsWith(backup + " is intact: group orders (raft) up to");
     assertThat(verified.code()).isZero();
 
     Path config =
@@ -89,7 +89,7 @@ class BackupCommandsTest {
     assertThat(behind.code()).isZero();
     CommandRun millis =
         run("restore", backup, "--config", config.toString(), "--restore", "1800000000000");
-    assertThat(millis.err()).contains("is its time in seconds since 1970").hasLineCount(1);
+    assertThat(millis.err()).contains("must be a time in seconds since 1970").hasLineCount(1);
     assertThat(millis.code()).isEqualTo(2);
 
     CommandRun restored = run("restore", backup, "--config", config.toString(), "--node", "a");
@@ -116,15 +116,15 @@ class BackupCommandsTest {
 
     Path other = Files.writeString(folder.resolve("other"), "something else");
     CommandRun wrong = run("verify", other.toString());
-    assertThat(wrong.err()).contains(other + " is damaged: it does not begin as a backup does");
+    assertThat(wrong.err()).contains(other + " is damaged: the backup header is missing");
     assertThat(wrong.code()).isEqualTo(1);
 
     CommandRun kind = run("verify", "gs://bucket/monday");
-    assertThat(kind.err()).contains("gs://bucket cannot hold backups: write a path or s3://…");
+    assertThat(kind.err()).contains("gs://bucket has an unsupported scheme. Use a path or s3://…");
     assertThat(kind.code()).isEqualTo(2);
 
     CommandRun nameless = run("verify", "s3://bucket");
-    assertThat(nameless.err()).contains("s3://bucket names no backup: write s3://bucket/NAME");
+    assertThat(nameless.err()).contains("s3://bucket has no backup name. Use s3://bucket/NAME");
     assertThat(nameless.code()).isEqualTo(2);
   }
 }

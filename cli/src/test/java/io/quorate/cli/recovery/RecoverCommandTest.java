@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code recover --amnesia}: who may, who may not, and what becomes of it. */
+/** Tests {@code recover --lost-disk} and its alias {@code --amnesia}. */
 class RecoverCommandTest {
   @TempDir private Path folder;
 
@@ -46,7 +46,7 @@ class RecoverCommandTest {
   }
 
   private static CommandRun recover(Path config) {
-    return CommandRun.of("recover", "--amnesia", "--config", config.toString(), "--node", "n1");
+    return CommandRun.of("recover", "--lost-disk", "--config", config.toString(), "--node", "n1");
   }
 
   private Path data(String node) {
@@ -134,7 +134,8 @@ class RecoverCommandTest {
       assertThat(run.code()).as(run.err()).isZero();
       group.start(lost);
       QuorateNode back = group.nodes().getOrDefault(lost, primary);
-      Await.until("it follows, with all on its disk", () -> hasAll(back.status().protocol()));
+      Await.until(
+          "n3 is a follower with the full log on disk", () -> hasAll(back.status().protocol()));
       assertThat(back.status().roles())
           .extracting(RoleHistory.Moment::change)
           .filteredOn(change -> change.role() == Role.RECOVERING)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
-/** The probe as a command; the server runs in this process, as the command would run it. */
+/** Tests the {@code s3} commands against an in-process S3 server. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 class S3CommandsTest {
   @BeforeEach
@@ -50,7 +50,7 @@ class S3CommandsTest {
           .hasLineCount(10);
       assertThat(run.out())
           .contains("only one concurrent create succeeds")
-          .contains("orders at " + endpoint.uri() + " is fit: nothing was found against it");
+          .contains("orders at " + endpoint.uri() + " passed the probe");
       assertThat(run.code()).isZero();
       assertThat(endpoint.objectsNow()).isEmpty();
     }

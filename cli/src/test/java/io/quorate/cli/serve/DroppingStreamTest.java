@@ -12,11 +12,11 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever writes goes on, whether somebody reads or not. */
+/** Tests that writers never block, even if the output is not read. */
 final class DroppingStreamTest {
   private static final int LINES = 3 * DroppingStream.WRITES_MAX;
 
-  /** A pipe that is full until somebody comes to read it. */
+  /** A pipe that blocks writes until the test releases it. */
   private static final class FullPipe extends ByteArrayOutputStream {
     private final CountDownLatch writer = new CountDownLatch(1);
     private final CountDownLatch reader = new CountDownLatch(1);
@@ -56,21 +56,21 @@ final class DroppingStreamTest {
       pipe.writer.await();
     }
     assertThat(pipe.size()).isZero();
-    // The reader comes only when the process is ending, and the queue is still full.
+    // Unblock the pipe only during shutdown, while the queue is still full.
     Thread ending = Thread.ofPlatform().start(stream::await);
     while (ending.getState() != Thread.State.TIMED_WAITING) {
-      assertThat(ending.isAlive()).as("it waits for a reader").isTrue();
+      assertThat(ending.isAlive()).as("shutdown waits for the queue to drain").isTrue();
       Thread.onSpinWait();
     }
     pipe.reader.countDown();
     ending.join();
-    // One line was under way, and as many as may wait were kept.
+    // The line being written and one full queue are kept.
     int kept = DroppingStream.WRITES_MAX + 1;
     assertThat(pipe.toString(UTF_8).lines())
         .hasSize(kept + 1)
         .startsWith(
             "line 1",
-            "quorate: " + (LINES - kept) + " lines were dropped here: nobody read them in time",
+            "quorate: " + (LINES - kept) + " lines were dropped because the output was blocked",
             "line 2")
         .endsWith("line " + kept);
   }

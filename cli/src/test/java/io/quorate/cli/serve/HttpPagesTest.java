@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What monitoring systems are told of a running group. */
+/** Tests the metrics, health and readiness endpoints. */
 class HttpPagesTest {
   @TempDir private Path folder;
 
@@ -49,7 +49,7 @@ class HttpPagesTest {
       group.leader();
       QuorateNode node = group.nodes().get(NodeId.of("n1"));
       pages.show(node, ending::get);
-      Await.until("it knows the leader", () -> node.status().isServed());
+      Await.until("n1 knows the leader", () -> node.status().isServed());
 
       assertThat(get(at, "/ready").statusCode()).isEqualTo(200);
       assertThat(get(at, "/metrics").body())
@@ -63,7 +63,7 @@ class HttpPagesTest {
 
       group.kill(NodeId.of("n2"));
       group.kill(NodeId.of("n3"));
-      Await.until("it misses the leader", () -> !node.status().isServed());
+      Await.until("n1 has lost the leader", () -> !node.status().isServed());
       HttpResponse<String> ready = get(at, "/ready");
       assertThat(ready.statusCode()).isEqualTo(503);
       JsonNode json = Json.parse(ready.body());
@@ -87,7 +87,7 @@ class HttpPagesTest {
       assertThat(first).isNotNull();
       assertThatThrownBy(() -> HttpPages.open(at))
           .isInstanceOf(StartException.class)
-          .hasMessageStartingWith("cannot answer HTTP on " + at + ": ")
+          .hasMessageStartingWith("cannot serve HTTP on " + at + ": ")
           .hasMessageContaining("set quorate.http to a free port");
     }
   }

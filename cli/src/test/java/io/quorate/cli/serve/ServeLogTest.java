@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-@Isolated("changes the level of the whole process")
+@Isolated("changes the process-wide log level")
 class ServeLogTest {
   private final Logger all = (Logger) LoggerFactory.getLogger("io.quorate");
   private final Level before = all.getLevel();
@@ -55,11 +55,11 @@ class ServeLogTest {
       LogLevel level = LogLevel.valueOf(Files.readString(file));
       return new ServeSettings(Optional.empty(), level, LogFormat.TEXT);
     } catch (IllegalArgumentException | IOException e) {
-      throw new ConfigurationException("it says " + e.getMessage());
+      throw new ConfigurationException("invalid level: " + e.getMessage());
     }
   }
 
-  /** With a time of its own, however fast the test is. */
+  /** Writes the file with a distinct modification time, so that each change is detected. */
   private void write(Path file, String text) throws IOException {
     Files.writeString(file, text);
     Files.setLastModifiedTime(file, FileTime.fromMillis(1_000_000L * ++changes));
@@ -69,7 +69,7 @@ class ServeLogTest {
   void theLevelFollowsTheFileAndStaysWhenTheFileIsOfNoUse() throws IOException {
     lines.start();
     all.addAppender(lines);
-    all.setAdditive(false); // the screen stays quiet
+    all.setAdditive(false); // suppress console output
     all.setLevel(Level.INFO);
     Path file = folder.resolve("quorate.conf");
     write(file, "INFO");
@@ -80,7 +80,7 @@ class ServeLogTest {
     write(file, "WARN");
     log.look();
     assertThat(all.getLevel()).isEqualTo(Level.WARN);
-    assertThat(lines.list).last().hasToString("[INFO] the log level is WARN from now on");
+    assertThat(lines.list).last().hasToString("[INFO] log level changed to WARN");
 
     write(file, "LOUD");
     log.look();
@@ -88,9 +88,9 @@ class ServeLogTest {
     assertThat(all.getLevel()).isEqualTo(Level.WARN);
     assertThat(lines.list).hasSize(2);
     assertThat(lines.list.get(1).getFormattedMessage())
-        .startsWith(file + " has changed and cannot be used; the log level stays WARN: it says ");
+        .startsWith("cannot reload " + file + "; the log level stays WARN: invalid level: ");
 
-    Files.delete(file); // an editor may do that before it writes the new one
+    Files.delete(file); // some editors delete a file before they save it
     log.look();
     assertThat(lines.list).hasSize(2);
     write(file, "DEBUG");
@@ -98,7 +98,7 @@ class ServeLogTest {
     assertThat(all.getLevel()).isEqualTo(Level.DEBUG);
   }
 
-  /** What the log of {@code serve} makes of a change of role. */
+  /** Returns the line that {@code serve} logs for a role change. */
   private static String line(String format) throws Exception {
     LoggerContext context = new LoggerContext();
     context.putProperty("quorate.log", "INFO");

@@ -37,7 +37,7 @@ final class StateMachineLoaderTest {
 
   @TempDir private Path folder;
 
-  /** A jar in the folder with one class, as a user's build makes it. */
+  /** Compiles one class and packages it as a jar. */
   private void jar(String name, String kind, String constructor) throws IOException {
     Path source = Files.createDirectories(folder.resolve("src/example")).resolve(name + ".java");
     Files.writeString(source, SERVICE.formatted(name, kind, constructor));
@@ -69,7 +69,7 @@ final class StateMachineLoaderTest {
     }
   }
 
-  /** Whoever forgets --machine would replace the state by that of a key-value store. */
+  /** Without this check, omitting --machine would replace the state with a key-value store. */
   @Test
   void aLogIsAppliedByWhoAppliedItBefore() throws IOException {
     jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
@@ -78,8 +78,8 @@ final class StateMachineLoaderTest {
     StateMachineLoader.note(folder, echo);
     StateMachineLoader.verifySame(folder, echo);
     assertThatThrownBy(() -> StateMachineLoader.verifySame(folder, new KvStateMachine()))
-        .hasMessageContaining("is the data of example.Echo, this is")
-        .hasMessageEndingWith("say --machine, as before");
+        .hasMessageContaining("belongs to the state machine example.Echo, not to")
+        .hasMessageEndingWith("Pass the original class with --machine");
   }
 
   @Test
@@ -92,7 +92,7 @@ final class StateMachineLoaderTest {
 
     Files.writeString(stored, "example.Other$$EnhancerByGuice$$1a2b");
     assertThatThrownBy(() -> StateMachineLoader.verifySame(folder, store))
-        .hasMessageContaining("is the data of example.Other");
+        .hasMessageContaining("belongs to the state machine example.Other");
   }
 
   @Test
@@ -104,18 +104,18 @@ final class StateMachineLoaderTest {
         "implements io.quorate.api.statemachine.StateMachine",
         "public Broken() { throw new IllegalStateException(\"no licence\"); }");
     assertThatThrownBy(() -> StateMachineLoader.make("example.Echo", ""))
-        .hasMessageStartingWith("--machine: there is no class example.Echo; say in which jar");
+        .hasMessageStartingWith("--machine: cannot find class example.Echo. Pass its jar");
     assertThatThrownBy(() -> StateMachineLoader.make("Plain", jars()))
-        .hasMessageContaining("there is no class Plain in " + jars())
-        .hasMessageContaining("begins with its package");
+        .hasMessageContaining("cannot find class Plain in " + jars())
+        .hasMessageContaining("Use the fully qualified name");
     assertThatThrownBy(() -> StateMachineLoader.make("example.Echo", "nowhere.jar"))
-        .hasMessage("--jars: there is no nowhere.jar");
+        .hasMessage("--jars: cannot find nowhere.jar");
     assertThatThrownBy(() -> StateMachineLoader.make("example.Plain", jars()))
         .hasMessageContaining("example.Plain does not implement");
     assertThatThrownBy(() -> StateMachineLoader.make("example.Closed", jars()))
-        .hasMessageContaining("a public constructor that takes nothing");
+        .hasMessageContaining("a public no-argument constructor");
     assertThatThrownBy(() -> StateMachineLoader.make("example.Broken", jars()))
-        .hasMessageContaining("cannot be made")
+        .hasMessageContaining("cannot be instantiated")
         .hasMessageContaining("no licence");
   }
 }

@@ -19,7 +19,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Raft whose messages do not wait for the write that they promise: wrong on purpose. */
+/** A deliberately broken Raft that sends acknowledgments before the write is durable. */
 final class HastyRaft implements Backend {
   private final Backend raft = new RaftBackend(RaftConfig.defaults());
 

@@ -54,7 +54,7 @@ class LabCommandTest {
       assertThat(got.headers().firstValue("Content-Type")).contains("application/wasm");
 
       assertThatThrownBy(() -> LabCommand.start(root.resolve("lab"), port))
-          .hasMessageContaining("cannot listen at port " + port);
+          .hasMessageContaining("cannot listen on port " + port);
     } finally {
       server.stop(0);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each rule has a story that goes wrong without it, and well with it. */
+/** Tests that each rule's scenario passes with the rule and fails without it. */
 @Tag("full")
 class RulesLeftOutTest {
   @ParameterizedTest

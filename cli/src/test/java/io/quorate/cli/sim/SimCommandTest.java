@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SimCommandTest {
-  /** Has a test of its own. */
+  /** An S3-only scenario that is tested separately. */
   private static final String LATE_PUT = "s3-late-put.txt";
 
   @TempDir private Path folder;
@@ -45,7 +45,8 @@ class SimCommandTest {
         .hasSize(4)
         .satisfies(lines -> assertThat(lines.get(0)).startsWith("seed 1: ok"))
         .satisfies(lines -> assertThat(lines.get(2)).startsWith("seed 3: ok"))
-        .satisfies(lines -> assertThat(lines.get(3)).startsWith("3 worlds of 1 s held, 0 failed"));
+        .satisfies(
+            lines -> assertThat(lines.get(3)).startsWith("3 simulations of 1 s passed, 0 failed"));
   }
 
   @Test
@@ -68,7 +69,7 @@ class SimCommandTest {
     assertThat(Files.readString(trace)).contains("requests to the object store").contains("FAULT");
   }
 
-  /** And {@code docs/compare.md} has what they come to. */
+  /** Also checks that {@code docs/compare.md} lists the current results. */
   @Test
   @Tag("full")
   void theScenariosOfTheSamplesHoldOnEveryBackend() throws IOException {
@@ -100,7 +101,7 @@ class SimCommandTest {
     }
   }
 
-  /** What {@code docs/protocol/s3.md} tells of it. */
+  /** Checks the late PUT example in {@code docs/protocol/s3.md}. */
   @Test
   void thePutThatComesLateMeetsASeal() throws IOException {
     Path trace = folder.resolve("late.txt");
@@ -163,7 +164,7 @@ class SimCommandTest {
     assertThat(other.out()).startsWith("seed 6: ok").contains("1 faults");
   }
 
-  /** A violation planted in the protocol, through the whole command. */
+  /** Runs the command end to end against a protocol with an injected bug. */
   @Test
   void aFailingSeedIsMadeSmallerAndWhatIsLeftRunsAgain() throws IOException {
     Path kept = folder.resolve("kept run.txt");
@@ -176,7 +177,7 @@ class SimCommandTest {
         .contains(": FAILED at ")
         .contains("that is not durable on a quorum of ")
         .contains("  ./quorate sim --backend hasty --seed 4 --time 5s --faults swarm\n")
-        .contains("  smaller: ")
+        .contains("  minimized: ")
         .contains("0 faults instead of ")
         .contains("  ./quorate sim --backend hasty --scenario '" + kept + "'\n")
         .contains("its annotated trace is in " + kept);
@@ -241,7 +242,7 @@ class SimCommandTest {
     CommandRun went = hasty("--seed", "4..6", "--time", "2s", "--minimise", "none", "--keep-going");
 
     assertThat(ended.out()).contains("seed 4: FAILED").doesNotContain("seed 5: ", "seed 6: ");
-    assertThat(ended.out()).contains("0 worlds of 2 s held, 1 failed");
+    assertThat(ended.out()).contains("0 simulations of 2 s passed, 1 failed");
     assertThat(went.out()).contains("seed 4: FAILED", "seed 5: ", "seed 6: ");
     assertThat(went.code()).isEqualTo(1);
   }
@@ -259,7 +260,7 @@ class SimCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--backend zab             | --backend: \"zab\" cannot be simulated; there are: paxos,"
+        "--backend zab             | --backend: \"zab\" cannot be simulated; available: paxos,"
             + " raft",
         "--seed 5..1               | Invalid value for option '--seed': \"5..1\" must be a seed",
         "--seed x                  | Invalid value for option '--seed': \"x\" must be a seed",
@@ -268,10 +269,10 @@ class SimCommandTest {
         "--time -5s                | Invalid value for option '--time': cannot be negative",
         "--faults rain             | --faults: fault family \"rain\" is unknown; use swarm, none",
         "--scenario no/such        | the scenario no/such does not exist",
-        "--scenario x --faults none| --faults: a scenario brings its own",
+        "--scenario x --faults none| --faults cannot be combined with --scenario",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
-        "--trace no/such/trace.txt | --trace: there is no folder to write no/such/trace.txt to",
-        "--trace .                 | --trace: . is no file that can be written",
+        "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",
+        "--trace .                 | --trace: . is not a writable file",
         "--jobs 0                  | --jobs: must be from 1 to 1024, was 0",
         "--jobs many               | Invalid value for option '--jobs': 'many' is not an int",
         "--nonsense                | Unknown option: '--nonsense'",

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code status} and {@code admin inspect} say about a log in a bucket, here a folder. */
+/**
+ * Tests {@code status} and {@code admin inspect} on the S3 backend with a local directory store.
+ */
 class S3StatusTest {
   private static final NodeId NODE = NodeId.of("n1");
 
@@ -49,7 +51,7 @@ class S3StatusTest {
 
   private static QuorateNode start(Path config) {
     QuorateNode node = QuorateNode.start(QuorateConfig.load(config, NODE), new KvStateMachine());
-    Await.until("it leads", () -> node.status().protocol().role() == Role.LEADER);
+    Await.until("n1 becomes leader", () -> node.status().protocol().role() == Role.LEADER);
     return node;
   }
 
@@ -60,11 +62,12 @@ class S3StatusTest {
     try {
       assertThat(CommandRun.of("kv", "put", "a", "1", "--config", config.toString()).code())
           .isZero();
-      CommandRun text = CommandRun.of("status", "--config", config.toString(), "--over", "100ms");
+      CommandRun text =
+          CommandRun.of("status", "--config", config.toString(), "--sample-time", "100ms");
       assertThat(text.code()).as(text.err()).isZero();
       assertThat(text.out())
           .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
-          .contains(" an hour at this load");
+          .contains(" per hour at this load");
       CommandRun run =
           CommandRun.of("status", "--config", config.toString(), "--over", "0s", "--json");
       JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
@@ -76,7 +79,7 @@ class S3StatusTest {
     }
   }
 
-  /** One file for all, without a list: each replica says where it is. */
+  /** The shared configuration lists no members, so each replica registers its own address. */
   @Test
   void membersComeAndGoWithoutAList() throws IOException {
     Path config = config();
@@ -90,11 +93,11 @@ class S3StatusTest {
         QuorateConfig.joining(config, NODE, Optional.of(Endpoint.parse(address)), Map.of());
     QuorateNode node = QuorateNode.start(joining, new KvStateMachine());
     try {
-      Await.until("it leads", () -> node.status().protocol().role() == Role.LEADER);
+      Await.until("n1 becomes leader", () -> node.status().protocol().role() == Role.LEADER);
       CommandRun members = CommandRun.of("admin", "members", "--connect", address);
       assertThat(members.out())
           .contains("n1    " + address)
-          .contains("members come and go by being started and stopped");
+          .contains("members join when they start and leave when they stop");
       String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
       CommandRun refused = CommandRun.of(add);
       assertThat(refused.code()).isNotZero();
@@ -105,7 +108,7 @@ class S3StatusTest {
     assertThat(CommandRun.of("admin", "inspect", "--config", config.toString()).code()).isZero();
     try (var objects = Files.walk(folder.resolve("bucket"))) {
       assertThat(objects.filter(path -> path.getParent().endsWith("nodes")))
-          .as("it has signed itself off")
+          .as("registrations after a clean shutdown")
           .isEmpty();
     }
   }
@@ -124,7 +127,7 @@ class S3StatusTest {
 
     CommandRun text = CommandRun.of("admin", "inspect", "--config", config.toString());
     assertThat(text.code()).as(text.err() + text.out()).isZero();
-    assertThat(text.out()).contains("epoch: 1", "leader: n1 ", "last hour: ", "whole: ");
+    assertThat(text.out()).contains("epoch: 1", "leader: n1 ", "last hour: ", "intact: ");
 
     Path first = entryOfSlotOne();
     byte[] bytes = Files.readAllBytes(first);
@@ -177,12 +180,11 @@ class S3StatusTest {
           assertThat(load.overMillis()).isEqualTo(2_000);
           assertThat(load.writes()).isEqualTo(41);
           assertThat(load.reads()).isZero();
-          assertThat(load.dollarsPerHour())
-              .isBetween(0.368, 0.370); // 20.5 a second at $5 a million
+          assertThat(load.dollarsPerHour()).isBetween(0.368, 0.370); // 20.5 PUT/s at $5 per million
         });
     assertThat(ObjectLoad.between(null, later))
         .hasValueSatisfying(load -> assertThat(load.overMillis()).isEqualTo(12_000));
-    later.put("uptime_ms", 3_000L); // restarted between the looks
+    later.put("uptime_ms", 3_000L); // the replica restarted between the samples
     assertThat(ObjectLoad.between(earlier, later))
         .hasValueSatisfying(load -> assertThat(load.writes()).isEqualTo(141));
     later.remove("uptime_ms");

@@ -125,13 +125,14 @@ public record BackupManifest(
   public static BackupManifest decode(String backup, byte[] bytes) throws DamagedBackup {
     String text = new String(bytes, StandardCharsets.UTF_8);
     if (!text.startsWith(FIRST + "=")) {
-      throw new DamagedBackup(backup, "it does not begin as a backup does; is it one?");
+      throw new DamagedBackup(
+          backup, "the backup header is missing. Check that this is a Quorate backup");
     }
     int end = text.lastIndexOf(CHECKSUM);
     if (end < 0
         || !text.substring(end)
             .equals(CHECKSUM + Checksums.crc32cHex(text.substring(0, end)) + "\n\n")) {
-      throw new DamagedBackup(backup, "the checksum of its description does not match");
+      throw new DamagedBackup(backup, "the manifest checksum does not match");
     }
     Map<String, String> facts = new LinkedHashMap<>();
     text.substring(0, end)
@@ -152,7 +153,7 @@ public record BackupManifest(
     try {
       return of(facts);
     } catch (IllegalArgumentException | DateTimeParseException e) {
-      throw new DamagedBackup(backup, "its description cannot be read: " + e.getMessage());
+      throw new DamagedBackup(backup, "its manifest is invalid: " + e.getMessage());
     }
   }
 
@@ -176,7 +177,7 @@ public record BackupManifest(
   private static String fact(Map<String, String> facts, String name) {
     String value = facts.get(name);
     if (value == null) {
-      throw new IllegalArgumentException("it does not say " + name);
+      throw new IllegalArgumentException("missing field " + name);
     }
     return value;
   }

@@ -57,7 +57,7 @@ public final class CheckedContent extends InputStream {
         progress.at(done, sizeBytes);
       }
       if (done > sizeBytes) {
-        throw new DamagedBackup(name, "more follows the " + sizeBytes + " bytes of its content");
+        throw new DamagedBackup(name, "its content exceeds the expected " + sizeBytes + " bytes");
       }
       if (count < 0) {
         proveEnd();
@@ -84,10 +84,10 @@ public final class CheckedContent extends InputStream {
     if (done < sizeBytes) {
       throw new DamagedBackup(
           name,
-          "it is cut off, " + done + " of the " + sizeBytes + " bytes of its content are there");
+          "it is truncated: only " + done + " of the " + sizeBytes + " content bytes are present");
     }
     if (!proved && !MessageDigest.isEqual(digest.digest(), sha256)) {
-      throw new DamagedBackup(name, "its content does not have the SHA-256 that was noted for it");
+      throw new DamagedBackup(name, "the SHA-256 of its content does not match the manifest");
     }
     proved = true;
   }

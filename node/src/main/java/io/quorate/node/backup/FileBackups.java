@@ -75,7 +75,7 @@ public final class FileBackups implements BackupStore {
       return List.of();
     }
     if (!Files.isDirectory(folder)) {
-      throw new IOException(folder + " is a file, where a folder is to hold backups");
+      throw new IOException(folder + " is a file. Specify a directory for the backups");
     }
     try (Stream<Path> found = Files.list(folder)) {
       return found.sorted().toList();
@@ -124,10 +124,10 @@ public final class FileBackups implements BackupStore {
 
   private static void refuseExisting(Path file) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a folder: name a file in it");
+      throw new IOException(file + " is a directory. Specify a file in it");
     }
     if (Files.exists(file)) {
-      throw new IOException(file + " exists already: name another file, or remove it first");
+      throw new IOException(file + " already exists. Choose another name, or remove it first");
     }
   }
 
@@ -155,7 +155,7 @@ public final class FileBackups implements BackupStore {
   private InputStream open(String name) throws IOException {
     Path file = folder.resolve(name);
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a folder: name one of the backups in it");
+      throw new IOException(file + " is a directory. Specify one of the backups in it");
     }
     try {
       return new BufferedInputStream(Files.newInputStream(file), 1 << 16);
@@ -222,7 +222,7 @@ public final class FileBackups implements BackupStore {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       if (Thread.currentThread().isInterrupted()) {
-        throw new InterruptedIOException("it was interrupted");
+        throw new InterruptedIOException("interrupted while writing the backup");
       }
       try {
         out.write(bytes, offset, length);

@@ -79,7 +79,7 @@ public final class LentSnapshot extends InputStream {
     try {
       return new LentSnapshot(replica, gateway, borrower, SnapshotLoan.decode(answer));
     } catch (IllegalArgumentException e) {
-      throw new IOException(replica + " answered with something else: " + e.getMessage(), e);
+      throw new IOException(replica + " sent an invalid response: " + e.getMessage(), e);
     }
   }
 
@@ -185,7 +185,7 @@ public final class LentSnapshot extends InputStream {
           throw new IOException(replica + ": " + Waits.cause(e), e);
         }
         if (refused.code == RefusalCode.UNSUPPORTED) {
-          throw new IOException(replica + " gives no backup: " + refused.getMessage(), e);
+          throw new IOException(replica + " cannot provide a backup: " + refused.getMessage(), e);
         }
         boolean mayPass =
             refused.code == RefusalCode.NOT_READY || refused.code == RefusalCode.OVERLOADED;

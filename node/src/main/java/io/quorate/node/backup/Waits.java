@@ -31,7 +31,7 @@ public final class Waits {
     } catch (InterruptedException e) {
       throw interrupted();
     } catch (TimeoutException e) {
-      throw new IOException("no answer within " + most.toSeconds() + " s", e);
+      throw new IOException("no response within " + most.toSeconds() + " s", e);
     }
   }
 
@@ -51,6 +51,6 @@ public final class Waits {
 
   private static InterruptedIOException interrupted() {
     Thread.currentThread().interrupt();
-    return new InterruptedIOException("it was interrupted");
+    return new InterruptedIOException("interrupted while waiting");
   }
 }

@@ -167,7 +167,7 @@ public final class ConfigDocument {
   <T> T again(String path, Function<ConfigSection, T> reading) {
     ConfigDocument newest = new ConfigDocument(source.get(), source);
     if (newest.find(path) == null) {
-      throw new ConfigurationException(path + " is no longer there");
+      throw new ConfigurationException(path + " was removed from the configuration");
     }
     T found = reading.apply(newest.section(path));
     newest.refuseUnknownKeys(path);

@@ -228,7 +228,7 @@ public final class ConfigSection {
     String text = text(key);
     Path file = path(key, text);
     if (!text.isEmpty() && !Files.isReadable(file)) {
-      problem(key, "names the file " + file + ", which does not exist or cannot be read");
+      problem(key, "refers to the file " + file + ", which does not exist or cannot be read");
     }
     return file;
   }
@@ -242,9 +242,9 @@ public final class ConfigSection {
       boolean letters = text.chars().anyMatch(letter -> letter > 127);
       problem(
           key,
-          "names "
+          "is set to "
               + text
-              + ", which cannot be the name of a file here ("
+              + ", which is not a valid path on this system ("
               + e.getReason()
               + ")"
               + (letters ? ": set LC_ALL=C.UTF-8 in the environment of this process" : ""));
@@ -273,7 +273,7 @@ public final class ConfigSection {
       for (ConfigValue each : list) {
         String name = String.valueOf(each.unwrapped()).strip();
         if (each.valueType() != ConfigValueType.STRING || name.isEmpty() || name.contains(",")) {
-          problem(key, "must have only names in its list, without commas in them");
+          problem(key, "must be a list of non-empty names without commas");
           break;
         }
         names.add(name);

@@ -32,7 +32,7 @@ public final class ConfigurationException extends RuntimeException {
 
   private static String join(List<String> problems) {
     if (problems.isEmpty()) {
-      throw new IllegalArgumentException("no problem was named");
+      throw new IllegalArgumentException("the list of problems is empty");
     }
     return problems.size() == 1
         ? problems.get(0)

@@ -9,7 +9,8 @@ public record DurationRange(Duration min, Duration max) {
   /** Checks that {@code min} is neither negative nor greater than {@code max}. */
   public DurationRange {
     if (min.isNegative() || min.compareTo(max) > 0) {
-      throw new IllegalArgumentException("a range must go upwards, was " + min + " .. " + max);
+      throw new IllegalArgumentException(
+          "a range must be non-negative and ascending, was " + min + " .. " + max);
     }
   }
 

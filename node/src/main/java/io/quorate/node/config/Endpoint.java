@@ -29,23 +29,23 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
     if (colon < 0) {
       boolean port = !text.isBlank() && text.chars().allMatch(Character::isDigit);
       throw new IllegalArgumentException(
-          "\"" + text + "\" has no " + (port ? "host" : "port") + ", write host:port");
+          "\"" + text + "\" has no " + (port ? "host" : "port") + "; use host:port");
     }
     String host = text.substring(0, colon).strip();
     if (host.startsWith("[") && host.endsWith("]")) {
       host = host.substring(1, host.length() - 1);
     } else if (host.indexOf(':') >= 0) {
       throw new IllegalArgumentException(
-          "\"" + text + "\" is ambiguous, write an IPv6 address as [address]:port");
+          "\"" + text + "\" is ambiguous; use [address]:port for an IPv6 address");
     }
     if (host.isBlank() || host.chars().anyMatch(Endpoint::isForeign)) {
-      throw new IllegalArgumentException("\"" + text + "\" has no valid host, write host:port");
+      throw new IllegalArgumentException("\"" + text + "\" has no valid host; use host:port");
     }
     try {
       return new Endpoint(host, Integer.parseInt(text.substring(colon + 1).strip()));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "\"" + text + "\" has no valid port, write host:port with a port from 1 to 65535", e);
+          "\"" + text + "\" has no valid port; use host:port with a port from 1 to 65535", e);
     }
   }
 

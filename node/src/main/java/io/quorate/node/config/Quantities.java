@@ -61,7 +61,7 @@ public final class Quantities {
     Duration min = duration(text.substring(0, dots));
     Duration max = duration(text.substring(dots + 2));
     if (min.compareTo(max) > 0) {
-      throw new IllegalArgumentException("must go from shorter to longer, was \"" + text + "\"");
+      throw new IllegalArgumentException("must be an ascending range, was \"" + text + "\"");
     }
     return new DurationRange(min, max);
   }
@@ -88,7 +88,7 @@ public final class Quantities {
               + ", was \""
               + text
               + "\""
-              + (comma ? ": write a fraction with a point, and thousands without a mark" : ""));
+              + (comma ? ". Use a decimal point and no thousands separator" : ""));
     }
     String name = matcher.group(2);
     if (name.isEmpty()) {

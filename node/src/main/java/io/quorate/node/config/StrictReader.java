@@ -95,7 +95,10 @@ final class StrictReader extends Reader {
       char letter = chars.get(i);
       if (letter == 0) {
         throw new ConfigurationException(
-            name + ", line " + line + " has a zero byte in it, as no text has: is it damaged?");
+            name
+                + ", line "
+                + line
+                + " contains a NUL byte. Check that it is an undamaged text file");
       }
       if (letter == '\r' || (letter == '\n' && !afterReturn)) {
         line++;
@@ -126,7 +129,7 @@ final class StrictReader extends Reader {
             + " is not "
             + encoding
             + (encoding.equals("UTF-8")
-                ? " (in " + LEGACY.name() + " it says \"" + word + "\")"
+                ? " (in " + LEGACY.name() + " it reads \"" + word + "\")"
                 : "")
             + ": "
             + advice);

@@ -59,11 +59,11 @@ public final class TextFiles {
 
   private static void refuseArchives(byte[] start, String name) {
     if (begins(start, 0x1F, 0x8B)) {
-      throw new ConfigurationException(name + " is compressed by gzip: unpack it first");
+      throw new ConfigurationException(name + " is compressed with gzip. Decompress it first");
     }
     if (begins(start, 'P', 'K', 3, 4)) {
       throw new ConfigurationException(
-          name + " is an archive or a workbook, not text: unpack it, or save its sheet as CSV");
+          name + " is a zip archive or a spreadsheet. Unpack it, or export it as CSV");
     }
   }
 

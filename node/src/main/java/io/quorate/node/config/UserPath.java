@@ -29,13 +29,13 @@ public final class UserPath {
   /** Describes a likely syntax mistake in a path, or returns null if there is none. */
   static @Nullable String slip(String text) {
     if (text.matches("(?s)['‘’“”„«»].*['‘’“”«»]")) {
-      return "has quotes that would be part of the name: write them as \", or none";
+      return "has quotes that would become part of the path. Use straight double quotes, or none";
     }
     if (text.endsWith(";")) {
-      return "ends with a semicolon, which would be part of the name: take it out";
+      return "ends with a semicolon that would become part of the path. Remove it";
     }
     return text.chars().anyMatch(Character::isISOControl)
-        ? "has a line end or a tab in it: write a backslash twice, or / in its place"
+        ? "contains a control character, such as a newline or tab. Double each backslash, or use /"
         : null;
   }
 }

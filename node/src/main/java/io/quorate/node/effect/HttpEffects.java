@@ -192,7 +192,8 @@ public final class HttpEffects implements EffectHandler {
       }
       long pauseNanos = TimeUnit.SECONDS.toNanos(retryAfterSeconds(answer));
       if (pauseNanos <= 0 || pauseNanos >= deadlineNanos - System.nanoTime()) {
-        throw new IOException("the answer is neither a success nor a refusal: " + describe(answer));
+        throw new IOException(
+            "the response is neither a success nor a refusal: " + describe(answer));
       }
       TimeUnit.NANOSECONDS.sleep(pauseNanos);
     }

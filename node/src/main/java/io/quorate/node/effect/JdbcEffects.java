@@ -74,7 +74,10 @@ public final class JdbcEffects implements EffectHandler {
     this.statements = Objects.requireNonNull(statements, "statements");
     if (!TABLE.matcher(table).matches()) {
       throw new IllegalArgumentException(
-          "\"" + table + "\" is no plain name of a table, such as effects or shop.effects");
+          "\""
+              + table
+              + "\" is not a valid table name. Use an unquoted name such as effects or"
+              + " shop.effects");
     }
   }
 
@@ -151,7 +154,7 @@ public final class JdbcEffects implements EffectHandler {
       insert(connection, fence, attempt.epoch());
     } else if (last.epoch > attempt.epoch()) {
       throw new SQLException(
-          "epoch %s is over: %s has seen %s, in row %s. If the group was made anew, delete that row"
+          "epoch %s is stale: table %s has epoch %s in row %s. If the group was recreated, delete that row"
               .formatted(attempt.epoch(), table, last.epoch, fence));
     } else if (last.epoch < attempt.epoch()) {
       try (PreparedStatement update =

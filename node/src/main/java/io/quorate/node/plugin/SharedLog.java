@@ -55,7 +55,7 @@ public interface SharedLog {
    * @throws StartException if the group already exists or the log is unreachable
    */
   default void found(GroupId group, List<NodeId> members, GroupSeed seed) throws IOException {
-    throw new StartException("this backend cannot begin with a backup");
+    throw new StartException("this backend does not support restoring a backup");
   }
 
   /**

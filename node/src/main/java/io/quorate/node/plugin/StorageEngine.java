@@ -81,7 +81,7 @@ public interface StorageEngine {
    */
   default void replaceLost(
       Path directory, GroupId group, NodeId node, String backend, Consumer<Opened> fill) {
-    throw new StartException("this storage cannot replace a replica whose disk is lost");
+    throw new StartException("this storage engine does not support recovery from a lost disk");
   }
 
   /**

@@ -22,7 +22,7 @@ final class ConfigSectionTest {
     assertThat(size.get()).isEqualTo(1);
 
     file.set("a { b.size = 2, c.other = wrong }");
-    assertThat(size.get()).as("what stands elsewhere does not matter").isEqualTo(2);
+    assertThat(size.get()).as("errors in other sections are ignored").isEqualTo(2);
     file.set("a { b.size = 10 }");
     assertThatThrownBy(size::get)
         .isInstanceOf(ConfigurationException.class)
@@ -30,7 +30,7 @@ final class ConfigSectionTest {
     file.set("a { b { size = 1, sise = 1 } }");
     assertThatThrownBy(size::get).hasMessageContaining("a.b.sise (line 1) is not a known key");
     file.set("a.c.other = 1");
-    assertThatThrownBy(size::get).hasMessage("a.b is no longer there");
+    assertThatThrownBy(size::get).hasMessage("a.b was removed from the configuration");
     assertThat(document.section("a.c").beside("d")).isEmpty();
   }
 }

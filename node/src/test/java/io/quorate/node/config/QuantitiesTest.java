@@ -54,6 +54,6 @@ final class QuantitiesTest {
         .hasMessage(
             "must be a duration with its unit, such as 150 ms, was \""
                 + text
-                + "\": write a fraction with a point, and thousands without a mark");
+                + "\". Use a decimal point and no thousands separator");
   }
 }

@@ -37,7 +37,7 @@ final class TextFilesTest {
     byte[] text = ("ok\n".repeat(100_000) + "to Grüße\n").getBytes(LEGACY);
 
     assertThatThrownBy(() -> read(text, null))
-        .hasMessage("F, line 100001 is not UTF-8 (in windows-1252 it says \"Grüße\"): mend it");
+        .hasMessage("F, line 100001 is not UTF-8 (in windows-1252 it reads \"Grüße\"): fix it");
   }
 
   @Test
@@ -50,16 +50,15 @@ final class TextFilesTest {
   @Test
   void whatIsNoTextIsRefused() {
     assertThatThrownBy(() -> read(new byte[] {0x1F, (byte) 0x8B, 8, 0}, null))
-        .hasMessage("F is compressed by gzip: unpack it first");
+        .hasMessage("F is compressed with gzip. Decompress it first");
     assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4}, null))
-        .hasMessageStartingWith("F is an archive or a workbook, not text");
+        .hasMessageStartingWith("F is a zip archive or a spreadsheet");
     assertThatThrownBy(() -> read("ab\nc\0".getBytes(StandardCharsets.UTF_8), null))
-        .hasMessageStartingWith("F, line 2 has a zero byte in it");
+        .hasMessageStartingWith("F, line 2 contains a NUL byte");
   }
 
   private static String read(byte[] bytes, @Nullable Charset encoding) throws IOException {
-    try (Reader reader =
-        TextFiles.open(new ByteArrayInputStream(bytes), "F", encoding, "mend it")) {
+    try (Reader reader = TextFiles.open(new ByteArrayInputStream(bytes), "F", encoding, "fix it")) {
       StringWriter text = new StringWriter();
       reader.transferTo(text);
       return text.toString();

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of texts and quantities as people write them. */
+/** Tests for parsing configuration values and text files. */
 @NullMarked
 package io.quorate.node.config;
 

@@ -14,12 +14,12 @@ import io.quorate.node.config.Require;
 import io.quorate.node.plugin.BackendPlugin;
 import java.time.Duration;
 
-/** A backend named raft with the settings of one, and no protocol. */
+/** A fake backend named raft that reads settings but implements no protocol. */
 public final class FakeBackendPlugin implements BackendPlugin {
 
-  /** Some settings of the kinds that backends have. */
+  /** A few typical backend settings. */
   public record Settings(DurationRange electionTimeout, Duration heartbeat, boolean preVote) {
-    /** As a real one would check what goes together. */
+    /** Validates the settings against each other, as a real backend does. */
     public Settings {
       Require.that(
           heartbeat.multipliedBy(2).compareTo(electionTimeout.min()) <= 0,
@@ -27,7 +27,7 @@ public final class FakeBackendPlugin implements BackendPlugin {
     }
   }
 
-  /** Hands out its settings, and nothing else. */
+  /** A backend that only exposes its settings. */
   public record FakeBackend(Settings settings) implements Backend {
     @Override
     public String name() {
@@ -36,7 +36,7 @@ public final class FakeBackendPlugin implements BackendPlugin {
 
     @Override
     public ReplicaCore core(Seat seat) {
-      throw new UnsupportedOperationException("a fake has no core");
+      throw new UnsupportedOperationException("not supported by this fake");
     }
 
     @Override
@@ -48,12 +48,12 @@ public final class FakeBackendPlugin implements BackendPlugin {
   private static final class NoCodec implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {
-      throw new UnsupportedOperationException("a fake sends nothing");
+      throw new UnsupportedOperationException("not supported by this fake");
     }
 
     @Override
     public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
-      throw new MalformedMessage("a fake receives nothing");
+      throw new MalformedMessage("not supported by this fake");
     }
   }
 

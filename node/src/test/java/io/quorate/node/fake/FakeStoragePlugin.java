@@ -13,9 +13,9 @@ import io.quorate.node.plugin.StoragePlugin;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
-/** Storage that opens and holds nothing; remembers whether it was closed. */
+/** A fake storage plugin that stores nothing and counts its open instances. */
 public final class FakeStoragePlugin implements StoragePlugin {
-  /** How many are open, in this process. */
+  /** The number of open instances in this process. */
   public static int open;
 
   @Override
@@ -44,12 +44,12 @@ public final class FakeStoragePlugin implements StoragePlugin {
   private static final class NothingOpened implements StorageEngine.Opened {
     @Override
     public LogStore log() {
-      throw new UnsupportedOperationException("a fake has no log");
+      throw new UnsupportedOperationException("not supported by this fake");
     }
 
     @Override
     public SnapshotStore snapshots() {
-      throw new UnsupportedOperationException("a fake has no snapshots");
+      throw new UnsupportedOperationException("not supported by this fake");
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class FakeTransportPlugin implements TransportPlugin {
 
     @Override
     public RemoteReplica connect(@Nullable GroupId group, Endpoint address) {
-      throw new UnsupportedOperationException("a fake connects to nobody");
+      throw new UnsupportedOperationException("not supported by this fake");
     }
   }
 }

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Plugins without a protocol, a network or a disk behind them: for tests of configuration. */
+/** Fake backend, transport and storage plugins for configuration tests. */
 @NullMarked
 package io.quorate.node.fake;
 

@@ -99,7 +99,7 @@ final class AccessSectionTest {
     assertThat(problems("access { read = [1, 2] }"))
         .first()
         .asString()
-        .contains("must have only names in its list");
+        .contains("must be a list of non-empty names");
     assertThat(problems("access { write = a, tokens { a = " + HASH + ", b = " + HASH + " } }"))
         .containsExactly(
             "quorate.access.tokens.b (line 2) duplicates the token of a. Use a different token for"

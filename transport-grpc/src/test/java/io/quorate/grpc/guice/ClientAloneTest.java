@@ -79,7 +79,7 @@ final class ClientAloneTest {
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining("quorate.members.n1")
         .hasMessageContaining("did you mean quorate.snapshot.keep?")
-        .hasMessageContaining("quorate.backend is missing: name one of paxos, raft, s3, vsr");
+        .hasMessageContaining("quorate.backend is missing. Set it to one of paxos, raft, s3, vsr");
   }
 
   /** A stub codec for a replica without peers. */

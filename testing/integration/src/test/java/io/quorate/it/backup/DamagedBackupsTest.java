@@ -64,7 +64,7 @@ class DamagedBackupsTest {
     TestGroup group = TestGroup.of(folder.resolve("new"), "vsr", 1, "");
     assertThatThrownBy(() -> group.restore(damaged.toString()))
         .isInstanceOf(DamagedBackup.class)
-        .hasMessageContaining(damaged + " is damaged: its content does not have the SHA-256");
+        .hasMessageContaining(damaged + " is damaged: the SHA-256 of its content does not match");
     assertThatThrownBy(() -> group.start("n1"))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("was interrupted; run quorate recover");
@@ -93,7 +93,7 @@ class DamagedBackupsTest {
       }
       group.backUp(to);
       assertThatThrownBy(() -> group.backUp(to))
-          .hasMessage(to + " exists already: name another one, or remove it first");
+          .hasMessage(to + " already exists. Choose another name, or remove it first");
     }
   }
 }

@@ -167,6 +167,6 @@ class RestoredGroupsTest {
     }
     assertThatThrownBy(() -> group.restore(backup))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining(group.data("n1") + " holds files of a replica already");
+        .hasMessageContaining(group.data("n1") + " already contains replica files");
   }
 }

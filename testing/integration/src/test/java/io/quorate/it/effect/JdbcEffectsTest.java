@@ -106,7 +106,7 @@ class JdbcEffectsTest {
       JdbcEffects invoices = invoices(database);
       invoices.handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 7));
       assertThatThrownBy(() -> invoices.handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 6)))
-          .hasMessageContaining("epoch 6 is over: effects has seen 7, in row shop/fence");
+          .hasMessageContaining("epoch 6 is stale: table effects has epoch 7 in row shop/fence");
       assertThat(database.ask(INVOICES)).containsExactly("o1");
 
       invoices.handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 8));
@@ -137,7 +137,7 @@ class JdbcEffectsTest {
     try (Database database = new Database(Connection.TRANSACTION_READ_COMMITTED)) {
       assertThatThrownBy(() ->
               JdbcEffects.in(database, "effects; drop table invoices", JdbcEffectsTest::invoice))
-          .hasMessageContaining("is no plain name of a table");
+          .hasMessageContaining("is not a valid table name");
     }
   }
 }

@@ -144,7 +144,7 @@ class DamagedBucketTest {
     assertThat(code).as(process.output()).isEqualTo(1);
     List<String> said = process.err().lines().filter(line -> line.startsWith("quorate: ")).toList();
     assertThat(said).as(process.output()).hasSize(1);
-    assertThat(said.getFirst()).startsWith("quorate: n1 stopped itself: ").contains(words);
+    assertThat(said.getFirst()).startsWith("quorate: n1 halted: ").contains(words);
   }
 
   private void assertEverythingIsThere() {

@@ -60,7 +60,7 @@ class KilledReplicasTest extends KilledReplicas {
     Command last = Command.run(arguments.toArray(new String[0]));
 
     assertThat(last.code()).as(last.err()).isZero();
-    assertThat(last.err()).contains("going on after the first ");
+    assertThat(last.err()).contains("resuming after the first ");
     assertThat(last.out()).contains("\"keys\":" + keys).doesNotContain("\"resumed_after\":0,");
     Contents.assertLoadedOnce(client, "c-", keys);
   }
@@ -82,7 +82,7 @@ class KilledReplicasTest extends KilledReplicas {
         .hasLineCount(1)
         .startsWith("quorate: ")
         .contains(Integer.toString(ReplicaGroup.COMMAND_BYTES_MAX))
-        .contains("surely not applied");
+        .contains("it was not applied");
     assertThat(fitting.code()).as(fitting.err()).isZero();
     assertThat(Contents.of(client, "e-", ReadConsistency.LINEARIZABLE).stream().map(Item::key))
         .containsExactly("e-before", "e-fitting");
@@ -113,8 +113,8 @@ class KilledReplicasTest extends KilledReplicas {
     assertThat(astray.code()).isEqualTo(2);
     assertThat(astray.err())
         .hasLineCount(1)
-        .startsWith("quorate: the configuration is of group invoices, but node n1 at ")
-        .contains(" is of group orders")
+        .startsWith("quorate: the configuration is for group invoices, but node n1 at ")
+        .contains(" belongs to group orders")
         .contains("; correct the group or the addresses");
     assertThat(Contents.has(client, "f")).isFalse();
   }

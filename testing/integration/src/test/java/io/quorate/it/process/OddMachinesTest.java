@@ -117,7 +117,7 @@ class OddMachinesTest {
     try (ReplicaProcess replica = ReplicaProcess.startOn(WITHOUT_LANGUAGE, config, "n1")) {
       assertThat(replica.awaitExit()).as(replica.output()).isEqualTo(2);
       assertThat(replica.err())
-          .contains("quorate.data-dir", "cannot be the name of a file", "set LC_ALL=C.UTF-8");
+          .contains("quorate.data-dir", "is not a valid path", "set LC_ALL=C.UTF-8");
     }
     assertThat(List.of(folder.toFile().list())).noneMatch(name -> name.startsWith("donn"));
   }
