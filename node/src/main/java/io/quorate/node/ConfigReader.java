@@ -205,7 +205,7 @@ final class ConfigReader {
           "members",
           found
               ? "is missing or empty. List a replica with its host:port, or use serve --join"
-                    + " host:port and pass --connect host:port to other commands"
+                  + " host:port and pass --connect host:port to other commands"
               : "is missing or empty. List every replica with its host:port");
     }
     texts.forEach((name, address) -> {

@@ -21,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class HttpPagesTest {
       CommandRun status = CommandRun.of("status", "--config", group.config(), "--json");
       List<String> roles =
           Json.parse(status.out()).get("replicas").get(0).findValuesAsText("since");
-      assertThat(roles).hasSizeGreaterThan(1).isSorted();
+      assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
       assertThat(CommandRun.of("status", "--config", group.config()).out())
           .contains(" in epoch ", " since " + roles.get(roles.size() - 1));
     }
