@@ -115,7 +115,7 @@ public record PaxosConfig(
     /** Validates that the limits are in range. */
     public Pipeline {
       CHECK.atLeast(acceptBytesMax, 1, "accept-size-max");
-      CHECK.between(aheadBytesMax, 0, AHEAD_MOST, "ahead-bytes-max");
+      CHECK.between(aheadBytesMax, 0, AHEAD_MOST, "out-of-order-bytes-max");
       CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
       CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
       CHECK.atLeast(logWindowBytes, 1, "log-window");

@@ -69,8 +69,8 @@ public record S3Config(
     public Timing {
       CHECK.positive(heartbeatInterval, "heartbeat-interval");
       CHECK.positive(failureTimeout, "failure-timeout");
-      CHECK.positive(rankStagger, "rank-stagger");
-      notNegative(tailQuiet, "tail-quiet");
+      CHECK.positive(rankStagger, "takeover-stagger");
+      notNegative(tailQuiet, "log-idle-timeout");
       CHECK.positive(stepDownAfter, "step-down-after");
       CHECK.positive(rootPollInterval, "root-poll-interval");
       CHECK.require(
@@ -268,7 +268,7 @@ public record S3Config(
     /** Validates that both durations are positive. */
     public Members {
       CHECK.positive(interval, "members-interval");
-      CHECK.positive(forgetAfter, "forget-after");
+      CHECK.positive(forgetAfter, "member-timeout");
     }
 
     /** Returns the defaults: 5 minutes for both durations. */

@@ -63,8 +63,8 @@ final class S3ConfigTest {
   @Test
   void refusalsNameTheKey() {
     refuses("heartbeat-interval", () -> new Timing(ms(501), ms(1_500), ms(1), ms(0), ms(1), ms(1)));
-    refuses("rank-stagger", () -> new Timing(ms(1), ms(3), ms(0), ms(0), ms(1), ms(1)));
-    refuses("tail-quiet", () -> new Timing(ms(1), ms(3), ms(1), ms(-1), ms(1), ms(1)));
+    refuses("takeover-stagger", () -> new Timing(ms(1), ms(3), ms(0), ms(0), ms(1), ms(1)));
+    refuses("log-idle-timeout", () -> new Timing(ms(1), ms(3), ms(1), ms(-1), ms(1), ms(1)));
     refuses("step-down-after", () -> new Timing(ms(1), ms(3), ms(1), ms(0), ms(0), ms(1)));
     refuses("root-poll-interval", () -> new Timing(ms(1), ms(3), ms(1), ms(0), ms(1), ms(0)));
     refuses("puts-in-flight", () -> new Append(0, 1, 1, 1, ms(0), ms(0), 0, 1));

@@ -38,12 +38,13 @@ public record VsrConfig(
       CHECK.positive(heartbeatInterval, "heartbeat-interval");
       CHECK.positive(viewChangeTimeout, "view-change-timeout");
       CHECK.positive(diskStallTimeout, "disk-stall-timeout");
-      CHECK.adaptiveLimit(patienceMax, viewChangeTimeout, "view-change-timeout");
+      CHECK.adaptiveLimit(
+          patienceMax, "view-change-timeout-max", viewChangeTimeout, "view-change-timeout");
       CHECK.require(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
           "must be at most a sixth of the view-change-timeout");
-      CHECK.upTo(rest, Quiescence.LONGEST, "rest");
+      CHECK.upTo(rest, Quiescence.LONGEST, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
@@ -142,7 +143,7 @@ public record VsrConfig(
     /** Validates that the limits are in range. */
     public Pipeline {
       CHECK.atLeast(prepareBytesMax, 1, "prepare-size-max");
-      CHECK.atLeast(aheadBytesMax, 0, "ahead-bytes-max");
+      CHECK.atLeast(aheadBytesMax, 0, "out-of-order-bytes-max");
       CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
       CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
       CHECK.atLeast(logWindowBytes, 1, "log-window");

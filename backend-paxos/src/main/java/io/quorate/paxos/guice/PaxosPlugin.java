@@ -25,14 +25,14 @@ import java.time.Duration;
  *
  * <pre>
  * election-timeout = 150 ms .. 300 ms  time without a leader before starting phase 1
- * patience-max = 3 s                 limit of the adaptive election timeout
+ * election-timeout-max = 3 s         limit of the adaptive election timeout
  * heartbeat-interval = 50 ms
  * disk-stall-timeout = 2 s
  * accept-quorum = 0                  phase 2 quorum size; 0: a majority
  * lease-reads = false                serve LEASE reads without contacting a quorum
  * clock-drift-max-permille = 10      maximum clock rate difference; shortens the lease
  * accept-size-max = 1 MiB            entries in one message to a replica that lags
- * ahead-bytes-max = 24 KiB           entries that are accepted beyond a gap
+ * out-of-order-bytes-max = 24 KiB    entries that are accepted beyond a gap
  * batches-in-flight-max = 32
  * uncommitted-bytes-max = 16 MiB
  * log-window = 4 MiB
@@ -64,7 +64,11 @@ public final class PaxosPlugin implements BackendPlugin {
             "election-timeout",
             new DurationRange(byDefault.electionTimeoutMin(), byDefault.electionTimeoutMax())
                 .toString());
-    Duration patience = duration(section, "patience-max", Timing.patienceMax(timeout.max()));
+    Duration patience =
+        duration(
+            section.renamedFrom("patience-max"),
+            "election-timeout-max",
+            Timing.patienceMax(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", byDefault.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", byDefault.diskStallTimeout());
     int quorum = section.clusterWide().number("accept-quorum", 0, 0, 1024);
@@ -85,7 +89,11 @@ public final class PaxosPlugin implements BackendPlugin {
     return new Pipeline(
         (int) bytes(section, "accept-size-max", byDefault.acceptBytesMax(), 64L << 20),
         (int)
-            bytes(section, "ahead-bytes-max", byDefault.aheadBytesMax(), byDefault.aheadBytesMax()),
+            bytes(
+                section.renamedFrom("ahead-bytes-max"),
+                "out-of-order-bytes-max",
+                byDefault.aheadBytesMax(),
+                byDefault.aheadBytesMax()),
         section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
         bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
         bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));

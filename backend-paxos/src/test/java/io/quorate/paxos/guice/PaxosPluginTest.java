@@ -35,10 +35,10 @@ final class PaxosPluginTest {
     ConfigDocument document =
         document(
             """
-            election-timeout = 500 ms .. 1 s, patience-max = 4 s, heartbeat-interval = 40 ms
+            election-timeout = 500 ms .. 1 s, election-timeout-max = 4 s, heartbeat-interval = 40 ms
             disk-stall-timeout = 3 s, accept-quorum = 2
             lease-reads = true, clock-drift-max-permille = 20
-            accept-size-max = 2 MiB, ahead-bytes-max = 4 KiB
+            accept-size-max = 2 MiB, out-of-order-bytes-max = 4 KiB
             batches-in-flight-max = 7, uncommitted-bytes-max = 4 MiB, log-window = 8 MiB
             snapshot-chunk = 256 KiB
             """);
@@ -90,7 +90,8 @@ final class PaxosPluginTest {
   void whatCouldNeverWorkIsRefused() {
     assertThatThrownBy(() -> read(document("heartbeat-interval = 200 ms")))
         .hasMessageContaining("quorate.paxos.heartbeat-interval must be at most a third");
-    assertThatThrownBy(() -> read(document("election-timeout = 3 s .. 5 s, patience-max = 1 s")))
-        .hasMessageContaining("quorate.paxos.patience-max must be at least");
+    assertThatThrownBy(
+            () -> read(document("election-timeout = 3 s .. 5 s, election-timeout-max = 1 s")))
+        .hasMessageContaining("quorate.paxos.election-timeout-max must be at least");
   }
 }

@@ -48,10 +48,17 @@ public final class RaftPlugin implements BackendPlugin {
     DurationRange usual =
         new DurationRange(timing.electionTimeoutMin(), timing.electionTimeoutMax());
     DurationRange timeout = shared.range("election-timeout", usual.toString());
-    Duration limit = duration(section, "patience-max", Timing.patienceMax(timeout.max()));
+    Duration limit =
+        duration(
+            section.renamedFrom("patience-max"),
+            "election-timeout-max",
+            Timing.patienceMax(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
-    Duration rest = section.duration("rest", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
+    Duration rest =
+        section
+            .renamedFrom("rest")
+            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
     boolean preVote = section.flag("pre-vote", Safeguards.defaults().preVote());
     boolean checkQuorum = section.flag("check-quorum", Safeguards.defaults().checkQuorum());
     double drift = clockDrift(shared, Safeguards.defaults().clockDriftMax());

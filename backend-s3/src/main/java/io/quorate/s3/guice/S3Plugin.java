@@ -83,8 +83,10 @@ public final class S3Plugin implements BackendPlugin {
     Duration failure =
         duration(
             section, "failure-timeout", fits ? byDefault.failureTimeout() : FAILURE_TIMEOUT_BEFORE);
-    Duration stagger = duration(section, "rank-stagger", byDefault.rankStagger());
-    Duration quiet = orNone(section, "tail-quiet", byDefault.tailQuiet());
+    Duration stagger =
+        duration(section.renamedFrom("rank-stagger"), "takeover-stagger", byDefault.rankStagger());
+    Duration quiet =
+        orNone(section.renamedFrom("tail-quiet"), "log-idle-timeout", byDefault.tailQuiet());
     Duration stepDown = duration(section, "step-down-after", byDefault.stepDownAfter());
     Duration poll = duration(section, "root-poll-interval", byDefault.rootPollInterval());
     return () -> new Timing(heartbeat, failure, stagger, quiet, stepDown, poll);
@@ -157,7 +159,9 @@ public final class S3Plugin implements BackendPlugin {
     Members byDefault = Members.defaults();
     Duration interval = duration(section, "members-interval", byDefault.interval());
     Duration forget =
-        section.duration("forget-after", byDefault.forgetAfter(), SHORTEST, Duration.ofDays(30));
+        section
+            .renamedFrom("forget-after")
+            .duration("member-timeout", byDefault.forgetAfter(), SHORTEST, Duration.ofDays(30));
     return () -> new Members(interval, forget);
   }
 

@@ -86,7 +86,7 @@ final class LeaderContact {
     return now.monotonicNanos() - heardNanos > 2 * timing.heartbeatInterval().toNanos();
   }
 
-  /** Returns true if the log has not grown for {@code tail-quiet}. */
+  /** Returns true if the log has not grown for {@code log-idle-timeout}. */
   boolean isQuiet(Now now) {
     return now.monotonicNanos() - grownNanos >= timing.tailQuiet().toNanos();
   }

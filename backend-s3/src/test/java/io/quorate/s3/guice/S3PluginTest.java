@@ -87,8 +87,8 @@ final class S3PluginTest {
             store = bucket, bucket = orders, prefix = prod/eu, region = eu-central-1
             endpoint = "http://127.0.0.1:9000", path-style = false, credentials = none
             checksums = false, quoted-etags = true, probe = false, folder = unused
-            heartbeat-interval = 100 ms, failure-timeout = 1 s, rank-stagger = 200 ms
-            tail-quiet = 0 ms, step-down-after = 5 s, root-poll-interval = 2 s
+            heartbeat-interval = 100 ms, failure-timeout = 1 s, takeover-stagger = 200 ms
+            log-idle-timeout = 0 ms, step-down-after = 5 s, root-poll-interval = 2 s
             puts-in-flight = 7, put-bytes-in-flight-max = 3 MiB, batch-size-max = 2 MiB
             batch-commands-max = 99, linger = 5 ms, linger-max = 1 s
             max-puts-per-second = 50, put-burst = 9

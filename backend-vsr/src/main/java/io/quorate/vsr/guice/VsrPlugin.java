@@ -27,14 +27,14 @@ import java.time.Duration;
  * view-change-timeout = 300 ms       randomized between half and the full value
  * heartbeat-interval = 50 ms
  * disk-stall-timeout = 2 s
- * rest = 0 s                         extra heartbeat delay while idle; 0: none
+ * idle-heartbeat-delay = 0 s         extra heartbeat delay while idle; 0: none
  * replication-quorum = 0             0: a majority
  * view-change-quorum = 0             0: smallest safe size; the quorums must intersect
  * lease-reads = false
  * clock-drift-max-permille = 10
  * clock-tolerance = 500 ms
  * prepare-size-max = 1 MiB           ops in one answer to a replica that lags
- * ahead-bytes-max = 16 MiB           ops that a backup keeps while it waits for earlier ones
+ * out-of-order-bytes-max = 16 MiB    ops that a backup keeps while it waits for earlier ones
  * batches-in-flight-max = 32
  * uncommitted-bytes-max = 16 MiB
  * log-window = 4 MiB
@@ -64,10 +64,17 @@ public final class VsrPlugin implements BackendPlugin {
     ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();
     Duration patience = duration(shared, "view-change-timeout", timing.viewChangeTimeout());
-    Duration patienceMax = duration(section, "patience-max", Timing.patienceMax(patience));
+    Duration patienceMax =
+        duration(
+            section.renamedFrom("patience-max"),
+            "view-change-timeout-max",
+            Timing.patienceMax(patience));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
-    Duration rest = section.duration("rest", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
+    Duration rest =
+        section
+            .renamedFrom("rest")
+            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
     double drift = clockDrift(shared, byDefault.clockDriftMax());
     Duration tolerance = duration(section, "clock-tolerance", byDefault.clockToleranceMax());
     int replication = section.clusterWide().number("replication-quorum", 0, 0, 1024);
@@ -85,7 +92,11 @@ public final class VsrPlugin implements BackendPlugin {
     Pipeline byDefault = Pipeline.defaults();
     return new Pipeline(
         (int) bytes(section, "prepare-size-max", byDefault.prepareBytesMax(), 64L << 20),
-        bytes(section, "ahead-bytes-max", byDefault.aheadBytesMax(), 4L << 30),
+        bytes(
+            section.renamedFrom("ahead-bytes-max"),
+            "out-of-order-bytes-max",
+            byDefault.aheadBytesMax(),
+            4L << 30),
         section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
         bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
         bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));

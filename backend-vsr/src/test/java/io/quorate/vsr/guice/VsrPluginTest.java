@@ -41,7 +41,7 @@ class VsrPluginTest {
             view-change-timeout = 600 ms, heartbeat-interval = 40 ms, disk-stall-timeout = 3 s
             replication-quorum = 2, view-change-quorum = 4
             lease-reads = true, clock-drift-max-permille = 20, clock-tolerance = 250 ms
-            prepare-size-max = 2 MiB, ahead-bytes-max = 3 MiB
+            prepare-size-max = 2 MiB, out-of-order-bytes-max = 3 MiB
             batches-in-flight-max = 7, uncommitted-bytes-max = 4 MiB, log-window = 8 MiB
             snapshot-chunk = 256 KiB, retain-slots = 9
             """);

@@ -34,8 +34,8 @@ import java.util.function.BooleanSupplier;
  * </pre>
  *
  * <p>The arguments are an empty or missing data directory, the backend, the number of groups, the
- * replicas per group, and optional settings such as {@code raft.rest=2s}. The result is one line of
- * JSON on standard output. Each group needs a few dozen open files.
+ * replicas per group, and optional settings such as {@code raft.idle-heartbeat-delay=2s}. The
+ * result is one line of JSON on standard output. Each group needs a few dozen open files.
  */
 public final class IdleGroups {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(180);

@@ -53,10 +53,10 @@ public record SettingChecks(String section) {
   }
 
   /** Requires that the limit of an adaptive timeout is not below its initial value. */
-  public void adaptiveLimit(Duration limit, Duration timeout, String timeoutName) {
+  public void adaptiveLimit(Duration limit, String limitKey, Duration timeout, String timeoutName) {
     require(
         limit.compareTo(timeout) >= 0,
-        "patience-max",
+        limitKey,
         "must be at least the " + timeoutName + ", " + millis(timeout) + "; was " + millis(limit));
   }
 
@@ -75,7 +75,7 @@ public record SettingChecks(String section) {
             + rivals
             + " do not repeatedly time out together; was "
             + range);
-    adaptiveLimit(limit, max, "upper election-timeout");
+    adaptiveLimit(limit, "election-timeout-max", max, "upper election-timeout");
     require(
         heartbeat.multipliedBy(3).compareTo(min) <= 0,
         "heartbeat-interval",

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +38,18 @@ public final class ConfigSection {
   private final String path;
   private final boolean clusterWide;
 
-  /** The path of this section in earlier releases, or null if it has not changed. */
-  private final @Nullable String former;
+  /** Maps a key to its full path in earlier releases. Null if the path has not changed. */
+  private final @Nullable UnaryOperator<String> former;
 
   ConfigSection(ConfigDocument document, String path, boolean clusterWide) {
     this(document, path, clusterWide, null);
   }
 
   private ConfigSection(
-      ConfigDocument document, String path, boolean clusterWide, @Nullable String former) {
+      ConfigDocument document,
+      String path,
+      boolean clusterWide,
+      @Nullable UnaryOperator<String> former) {
     this.document = document;
     this.path = path;
     this.clusterWide = clusterWide;
@@ -58,7 +62,20 @@ public final class ConfigSection {
    * @param other the former full path of this section
    */
   public ConfigSection formerly(String other) {
-    return new ConfigSection(document, path, clusterWide, other.equals(path) ? null : other);
+    return new ConfigSection(
+        document, path, clusterWide, other.equals(path) ? null : key -> other + "." + key);
+  }
+
+  /**
+   * Returns a view for reading one renamed setting, which also accepts its former key. Setting both
+   * keys to different values is an error.
+   *
+   * <p>Do not rename {@link #clusterWide} settings: replicas compare their keys when they connect.
+   *
+   * @param formerKey the key that earlier releases used in this section
+   */
+  public ConfigSection renamedFrom(String formerKey) {
+    return new ConfigSection(document, path, clusterWide, key -> name(formerKey));
   }
 
   /** Returns the full path of a key, as shown in error messages. */
@@ -115,7 +132,7 @@ public final class ConfigSection {
     if (former == null) {
       return name(key);
     }
-    String old = former + "." + key;
+    String old = former.apply(key);
     document.know(old);
     return document.find(name(key)) == null && document.find(old) != null ? old : name(key);
   }
@@ -307,6 +324,7 @@ public final class ConfigSection {
     if (text != null) {
       try {
         result = parser.apply(text);
+        checkAlias(key, text, parser);
       } catch (IllegalArgumentException e) {
         problem(key, String.valueOf(e.getMessage()));
       }
@@ -315,15 +333,36 @@ public final class ConfigSection {
     return result;
   }
 
+  /** Records a problem if the key's former name is set to a different value. */
+  private void checkAlias(String key, String text, Function<String, ?> parser) {
+    if (former == null) {
+      return;
+    }
+    String alias = former.apply(key);
+    ConfigValue value = document.find(alias);
+    if (value != null && !isSameValue(text, String.valueOf(value.unwrapped()), parser)) {
+      problem(
+          key,
+          "is %s, but its former name %s%s is %s. Remove one of them"
+              .formatted(text, alias, ConfigDocument.place(value.origin()), value.unwrapped()));
+    }
+  }
+
+  private static boolean isSameValue(String first, String second, Function<String, ?> parser) {
+    try {
+      return parser.apply(first).equals(parser.apply(second));
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
   private @Nullable String raw(String key) {
     String written = written(key);
     ConfigValue value = document.find(written);
     if (value == null) {
       return null;
     }
-    if (former != null && written.equals(name(key)) && document.find(former + "." + key) != null) {
-      problem(key, "is there as " + former + "." + key + ", too, its former name: keep one");
-    }
+
     if (value.valueType() == ConfigValueType.OBJECT || value.valueType() == ConfigValueType.LIST) {
       problem(key, "must be a single value");
       document.skip(written);

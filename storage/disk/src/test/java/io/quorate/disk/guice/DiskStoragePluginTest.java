@@ -90,8 +90,8 @@ final class DiskStoragePluginTest {
     assertThat(wrong.problems())
         .containsExactlyInAnyOrder(
             "quorate.rocksdb.log (line 1) must be one of auto, segments, rocksdb, was \"files\"",
-            "quorate.disk.memtable (line 1) is there as quorate.rocksdb.memtable, too, its former"
-                + " name: keep one",
+            "quorate.disk.memtable (line 1) is 2M, but its former name quorate.rocksdb.memtable"
+                + " (line 1) is 1M. Remove one of them",
             "quorate.rocksdb.segmentsize (line 1) is not a known key; did you mean"
                 + " quorate.rocksdb.segment-size?");
   }
