@@ -28,21 +28,25 @@ import picocli.CommandLine.IVersionProvider;
     description = "Runs and manages replicated state machines on Raft, VSR, Paxos or S3.",
     footer = {
       "",
+      "--config <file> may come before or after a command that takes it.",
       "Exit status: 0 success, 1 failure, 2 usage or configuration error.",
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },
+    preprocessor = LeadingConfigOption.class,
     versionProvider = Main.Version.class,
     subcommands = {
-      BenchCommand.class,
-      CompareCommand.class,
       ServeCommand.class,
-      KvCommands.class,
       StatusCommand.class,
+      KvCommands.class,
       AdminCommands.class,
+      RecoverCommand.class,
+      CompareCommand.class,
+      BenchCommand.class,
       SimCommand.class,
       LabCommand.class,
-      RecoverCommand.class,
       S3Commands.class,
+      HelpCommand.class,
+      VersionCommand.class,
       GenerateCompletion.class
     })
 public final class Main extends CommandGroup {
@@ -51,7 +55,7 @@ public final class Main extends CommandGroup {
   public static void main(String[] args) {
     LogManager.getLogManager()
         .reset(); // keeps libraries that use java.util.logging off the console
-    if (args.length > 0 && args[0].equals("serve")) {
+    if (LeadingConfigOption.commandName(args).equals("serve")) {
       DroppingStream.install();
     }
     int code = commandLine().execute(args);

@@ -419,11 +419,11 @@ final class LauncherTest {
   }
 
   @Test
-  void helpCommandBecomesTheHelpOption() throws IOException {
+  void passesTheHelpCommandThrough() throws IOException {
     onPath(jdk("path", "25"));
 
-    assertThat(quorate("help", "bench").arguments()).containsExactly("bench", "--help");
-    assertThat(quorate("help").arguments()).containsExactly("--help");
+    assertThat(quorate("help", "bench").arguments()).containsExactly("help", "bench");
+    assertThat(quorate("help").arguments()).containsExactly("help");
   }
 
   @Test
@@ -458,5 +458,15 @@ final class LauncherTest {
         .containsExactly(
             "quorate: nothing is built yet and QUORATE_BUILD is off; run 'mvn -Pfast package"
                 + " -DskipTests' first");
+  }
+
+  @Test
+  void recognizesServeAfterALeadingConfigOption() throws IOException {
+    onPath(jdk("path", "25"));
+    String flag = "-XX:TrimNativeHeapInterval=10000";
+
+    assertThat(quorate("--config", "a.conf", "serve").out()).contains(flag);
+    assertThat(quorate("--config=a.conf", "serve").out()).contains(flag);
+    assertThat(quorate("--config", "serve", "status").out()).doesNotContain(flag);
   }
 }

@@ -250,8 +250,7 @@ final class ConfigReader {
               + " is not one of the members in "
               + root.name("members")
               + ": "
-              + String.join(", ", names)
-              + "; a new one joins the group with --join host:port");
+              + String.join(", ", names));
     }
     if (wanted != null) {
       return wanted;

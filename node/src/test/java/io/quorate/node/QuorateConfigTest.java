@@ -234,9 +234,7 @@ class QuorateConfigTest {
   @Test
   void aNodeOutsideOfTheGroupIsRefused() {
     assertThatThrownBy(() -> QuorateConfig.parse(LEAST, NodeId.of("n9")))
-        .hasMessage(
-            "node n9 is not one of the members in quorate.members: n1, n2, n3; a new one joins the"
-                + " group with --join host:port");
+        .hasMessage("node n9 is not one of the members in quorate.members: n1, n2, n3");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.grpc.EventLoops;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.PrintWriter;
@@ -159,11 +160,25 @@ public final class ServeCommand extends Subcommand {
     return machine == null ? new KvStateMachine() : StateMachineLoader.make(machine, jars);
   }
 
+  /** Loads the configuration of an existing member, and suggests --join if the node is unknown. */
+  private QuorateConfig loadMember(NodeId self) {
+    try {
+      return QuorateConfig.load(config, self, overrides);
+    } catch (ConfigurationException e) {
+      String unknownNode = "node " + self + " is not one of the members";
+      String hint = ". To start a new member, pass --join HOST:PORT";
+      throw new ConfigurationException(
+          e.problems().stream()
+              .map(problem -> problem.startsWith(unknownNode) ? problem + hint : problem)
+              .toList());
+    }
+  }
+
   private QuorateConfig effective() {
     NodeId self = Arguments.nodeId("--node", node);
     String address = join;
     if (address == null) {
-      return QuorateConfig.load(config, self, overrides);
+      return loadMember(self);
     }
     try {
       Optional<Endpoint> given =

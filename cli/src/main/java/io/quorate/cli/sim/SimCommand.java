@@ -17,6 +17,7 @@ import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.fault.FaultFamilies;
 import io.quorate.sim.fault.Times;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.trace.SideBySide;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -97,9 +100,10 @@ public final class SimCommand extends Subcommand {
   @Option(
       names = "--faults",
       paramLabel = "<names>",
+      completionCandidates = FaultFamilyNames.class,
       description =
-          "swarm (some families, drawn by the seed), none, or families such as crash,partition;"
-              + " default swarm.")
+          "swarm (default; a random selection), none, or a comma-separated list of fault families."
+              + " Some apply only to certain backends: ${COMPLETION-CANDIDATES}.")
   private @Nullable String givenFaults;
 
   @Option(
@@ -500,6 +504,21 @@ public final class SimCommand extends Subcommand {
     @Override
     public Duration convert(String value) {
       return value.equals("none") ? Duration.ZERO : Arguments.duration(value);
+    }
+  }
+
+  /** Lists the fault families for the help text and for shell completion. */
+  static final class FaultFamilyNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.of(
+              FaultFamilies.ALL,
+              FaultFamilies.REPAIRED,
+              FaultFamilies.CHANGING,
+              List.of(FaultFamilies.UPGRADE),
+              FaultFamilies.STORE)
+          .flatMap(List::stream)
+          .iterator();
     }
   }
 }

@@ -3,10 +3,12 @@
 package io.quorate.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.CommandRun;
 import io.quorate.cli.SingleReplica;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.version.UpgradeRequest;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
@@ -43,5 +45,11 @@ class UpgradeCommandTest {
           .contains("cannot be lowered");
       assertThat(CommandRun.of("admin", "upgrade", config, "--to", "0").code()).isEqualTo(2);
     }
+  }
+
+  @Test
+  void negativeVersionErrorMentionsThatZeroIsValid() {
+    assertThatThrownBy(() -> new UpgradeRequest(-1, false, false))
+        .hasMessageContainingAll("or 0", "was -1");
   }
 }

@@ -33,7 +33,8 @@ public record UpgradeRequest(int version, boolean force, boolean dryRun) {
   /** Rejects a negative version. */
   public UpgradeRequest {
     if (version < 0) {
-      throw new IllegalArgumentException("the version must be positive, was " + version);
+      throw new IllegalArgumentException(
+          "the version must be positive, or 0 for the highest supported version; was " + version);
     }
   }
 

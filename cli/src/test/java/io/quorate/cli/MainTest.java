@@ -1,0 +1,88 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests help, version and the position of {@code --config}. */
+class MainTest {
+  private static CommandRun run(String line) {
+    return CommandRun.of(line.strip().split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"''", "status", "bench", "admin", "admin effects list"})
+  void helpCommandMatchesTheHelpOption(String command) {
+    CommandRun help = run("help " + command);
+
+    assertThat(help.out()).contains("Usage: quorate " + command);
+    assertThat(help)
+        .isEqualTo(run(command + " --help"))
+        .isEqualTo(run("--config a.conf help " + command));
+  }
+
+  @Test
+  void versionCommandMatchesTheVersionOption() {
+    assertThat(run("version").out()).startsWith("quorate ");
+    assertThat(run("version")).isEqualTo(run("--version"));
+  }
+
+  @Test
+  void listsOperationalCommandsFirst() {
+    assertThat(run("help").out())
+        .containsSubsequence("  serve ", "  status ", "  kv ", "  admin ", "  bench ", "  sim ");
+  }
+
+  @Test
+  void simHelpListsTheFaultFamilies() {
+    assertThat(run("help sim").out()).contains("partition", "members", "upgrade", "wipe");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--config missing.conf status, missing.conf does not exist",
+    "--config=missing.conf admin effects list, missing.conf does not exist",
+    "kv --config missing.conf get -- --config, missing.conf does not exist",
+    "--config kv status, file kv does not exist",
+    "--config a serve --node n1 --config b, should be specified only once",
+    "--config a statsu, statsu",
+    "--config a sim, Unknown option",
+    "--config, must be followed by a file and a command",
+    "--config status, must be followed by a file and a command",
+    "status --config a --over 1s --sample-time 2s, should be specified only once",
+    "kv watch --config a --every 1s --poll-interval 2s, should be specified only once",
+    "help admin missing, unknown command"
+  })
+  void reportsUsageErrors(String line, String message) {
+    CommandRun run = run(line);
+
+    assertThat(run.err()).contains(message);
+    assertThat(run.code()).isEqualTo(2);
+  }
+
+  @Test
+  void acceptsConfigBeforeServe(@TempDir Path directory) throws IOException {
+    String config = new SingleReplica(directory, "raft").config();
+    String[] args = {"--config", config, "serve", "--node", "n1", "--print-config"};
+
+    assertThat(CommandRun.of(args).out()).contains("group = orders");
+    assertThat(LeadingConfigOption.commandName(args)).isEqualTo("serve");
+  }
+
+  @Test
+  void onlyServeSuggestsJoinForAnUnknownNode(@TempDir Path directory) throws IOException {
+    String config = "--config=" + new SingleReplica(directory, "raft").config();
+
+    assertThat(CommandRun.of("serve", config, "--node", "n9").err()).contains("--join");
+    assertThat(CommandRun.of("admin", "repair", config, "--node", "n9").err())
+        .contains("n9 is not one of the members")
+        .doesNotContain("--join");
+  }
+}
