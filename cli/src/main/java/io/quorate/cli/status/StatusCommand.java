@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +48,8 @@ import picocli.CommandLine.Option;
 public final class StatusCommand extends Subcommand {
   /** The number of role changes in the text output. The JSON output has all of them. */
   private static final int ROLES_SHOWN = 3;
+
+  private static final int LINE_WIDTH = 120;
 
   @Mixin private GroupOptions group;
 
@@ -83,7 +84,7 @@ public final class StatusCommand extends Subcommand {
       if (json) {
         out.println(json(answers, client.members(), leader, loads));
       } else {
-        table(answers, client.members(), leader).print(out);
+        table(answers, client.members(), leader).print(out, LINE_WIDTH);
         printDetails(answers, loads, out);
       }
       return leader == null ? 1 : 0;
@@ -110,41 +111,51 @@ public final class StatusCommand extends Subcommand {
       SortedMap<NodeId, ReplicaResponse> answers,
       SortedMap<NodeId, ObjectLoad> loads,
       PrintWriter out) {
-    answers.forEach((node, answer) -> {
-      ReplicaReport report = answer.report();
-      if (report == null) {
-        return;
-      }
-      List<String> words = new ArrayList<>();
-      report
-          .protocol()
-          .details()
-          .forEach((name, value) -> words.add(name.replace('_', ' ') + ": " + value));
-      ObjectLoad load = loads.get(node);
-      if (load != null) {
-        words.add(load.sentence());
-      }
-      words.addAll(waiting(report.counters()));
-      lately(report.roles()).ifPresent(words::add);
-      if (!words.isEmpty()) {
-        out.println(node + "  " + String.join("; ", words));
+    answers.forEach((node, response) -> {
+      out.println();
+      for (String detail : details(response, loads.get(node))) {
+        Formats.wrap(node + "  ", detail, LINE_WIDTH).forEach(out::println);
       }
     });
   }
 
-  /** Formats the most recent role changes, newest first. */
-  private static Optional<String> lately(List<RoleHistory.Moment> roles) {
-    List<String> words = new ArrayList<>();
-    for (RoleHistory.Moment moment : roles.reversed()) {
-      if (words.size() == ROLES_SHOWN) {
-        break;
-      }
-      RoleChange change = moment.change();
-      words.add(
-          "%s in epoch %s since %s"
-              .formatted(Formats.role(change.role()), change.epoch(), time(moment)));
+  private static List<String> details(ReplicaResponse response, @Nullable ObjectLoad load) {
+    ReplicaReport report = response.report();
+    if (report == null) {
+      return List.of(failureKind(response) + ": " + response.failure());
     }
-    return words.isEmpty() ? Optional.empty() : Optional.of(String.join(", before ", words));
+    SnapshotRef snapshot = report.snapshot();
+    List<String> details = new ArrayList<>();
+    details.add("health: " + health(report));
+    details.add(
+        "log: %s; snapshot: %s; sessions: %s"
+            .formatted(
+                Formats.bytes(report.logBytes()),
+                snapshot == null ? "none" : "at " + snapshot.slot(),
+                report.sessions()));
+    report
+        .protocol()
+        .details()
+        .forEach((name, value) -> details.add(name.replace('_', ' ') + ": " + value));
+    if (load != null) {
+      details.add(load.sentence());
+    }
+    details.addAll(waiting(report.counters()));
+    report.roles().reversed().stream()
+        .limit(ROLES_SHOWN)
+        .map(StatusCommand::roleChange)
+        .forEach(details::add);
+    return details;
+  }
+
+  private static String failureKind(ReplicaResponse response) {
+    return response.isRefusal() ? "refused" : "unreachable";
+  }
+
+  private static String roleChange(RoleHistory.Moment moment) {
+    RoleChange change = moment.change();
+    return "role change: %s in epoch %s at %s"
+        .formatted(Formats.role(change.role()), change.epoch(), time(moment));
   }
 
   private static String time(RoleHistory.Moment moment) {
@@ -181,45 +192,18 @@ public final class StatusCommand extends Subcommand {
       @Nullable ReplicaReport leader) {
     Table table =
         new Table(
-            "NODE",
-            "ADDRESS",
-            "ROLE",
-            "EPOCH",
-            "LEADER",
-            "COMMIT",
-            "APPLIED",
-            "LAG",
-            "LOG",
-            "SNAPSHOT",
-            "SESSIONS",
-            "VERSION",
-            "ACTIVE",
-            "HEALTH");
+            "NODE", "ADDRESS", "ROLE", "EPOCH", "LEADER", "COMMIT", "APPLIED", "LAG", "VERSION",
+            "ACTIVE", "HEALTH");
     for (Map.Entry<NodeId, ReplicaResponse> entry : answers.entrySet()) {
       String node = entry.getKey().value();
       String address = String.valueOf(members.get(entry.getKey()));
       ReplicaReport report = entry.getValue().report();
       if (report == null) {
         table.add(
-            node,
-            address,
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            (entry.getValue().isRefusal() ? "refused: " : "unreachable: ")
-                + entry.getValue().failure());
+            node, address, "-", "-", "-", "-", "-", "-", "-", "-", failureKind(entry.getValue()));
         continue;
       }
       ReplicaStatus status = report.protocol();
-      SnapshotRef snapshot = report.snapshot();
       table.add(
           node,
           address,
@@ -229,12 +213,9 @@ public final class StatusCommand extends Subcommand {
           Long.toString(status.commitSlot()),
           Long.toString(report.appliedSlot()),
           lag(report, leader),
-          Formats.bytes(report.logBytes()),
-          snapshot == null ? "-" : "at " + snapshot.slot(),
-          Integer.toString(report.sessions()),
           version(report, ReplicaReport.VERSION),
           version(report, ReplicaReport.ACTIVE_VERSION),
-          health(report));
+          report.healthy() ? "ok" : "unhealthy");
     }
     return table;
   }

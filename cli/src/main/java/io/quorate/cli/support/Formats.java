@@ -4,6 +4,8 @@ package io.quorate.cli.support;
 
 import io.quorate.api.Role;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /** Formats values for human-readable output. */
@@ -69,5 +71,23 @@ public final class Formats {
   /** Quotes a command-line argument for a POSIX shell, if it needs quotes. */
   public static String shellWord(String text) {
     return text.matches("[\\w./:=,@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  /**
+   * Wraps text at spaces and indents the continuation lines. A word that exceeds the width, such as
+   * a long path, stays intact.
+   */
+  public static List<String> wrap(String prefix, String text, int maxWidth) {
+    List<String> lines = new ArrayList<>();
+    StringBuilder line = new StringBuilder(prefix);
+    for (String word : text.strip().split("\\s+", -1)) {
+      if (line.length() > prefix.length() && line.length() + word.length() > maxWidth) {
+        lines.add(line.toString().stripTrailing());
+        line = new StringBuilder(" ".repeat(prefix.length() + 2));
+      }
+      line.append(word).append(' ');
+    }
+    lines.add(line.toString().stripTrailing());
+    return lines;
   }
 }

@@ -8,6 +8,8 @@ import java.util.List;
 
 /** A text table whose columns are sized to fit their content. */
 public final class Table {
+  private static final int GAP = 2;
+
   private final List<List<String>> rows = new ArrayList<>();
 
   public Table(String... headings) {
@@ -19,20 +21,41 @@ public final class Table {
   }
 
   public void print(PrintWriter out) {
-    int columns = rows.get(0).size();
-    int[] widths = new int[columns];
+    print(out, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Prints the table within a line width. Columns that do not fit continue in another table, which
+   * repeats the first column. Cells are never truncated.
+   */
+  public void print(PrintWriter out, int maxWidth) {
+    int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
-      for (int i = 0; i < columns; i++) {
+      for (int i = 0; i < widths.length; i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());
       }
     }
+    int from = 1;
+    int width = widths[0];
+    for (int i = 1; i < widths.length; i++) {
+      if (i > from && width + GAP + widths[i] > maxWidth) {
+        printColumns(out, widths, from, i);
+        out.println();
+        from = i;
+        width = widths[0];
+      }
+      width += GAP + widths[i];
+    }
+    printColumns(out, widths, from, widths.length);
+  }
+
+  private void printColumns(PrintWriter out, int[] widths, int from, int to) {
     for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < columns; i++) {
-        line.append(row.get(i));
-        if (i < columns - 1) {
-          line.repeat(' ', widths[i] - row.get(i).length() + 2);
-        }
+      StringBuilder line = new StringBuilder(row.getFirst());
+      int start = widths[0] + GAP;
+      for (int i = from; i < to; i++) {
+        line.repeat(' ', start - line.length()).append(row.get(i));
+        start += widths[i] + GAP;
       }
       out.println(line.toString().stripTrailing());
     }

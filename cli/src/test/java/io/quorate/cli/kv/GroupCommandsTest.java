@@ -229,8 +229,10 @@ class GroupCommandsTest {
 
     assertThat(table.code()).isZero();
     assertThat(table.out()).contains("NODE", "n1", "n2", "n3");
-    assertThat(table.out()).as("the table and the details of each replica").hasLineCount(7);
-    assertThat(table.out()).contains("n3  group id: ", "; patience: ");
+    assertThat(table.out().lines().takeWhile(line -> !line.isEmpty())).hasSize(4);
+    assertThat(table.out().lines()).allMatch(line -> line.length() <= 120);
+    assertThat(table.out()).contains("n1  health: ", "n2  health: ", "n3  log: ");
+    assertThat(table.out()).contains("n3  group id: ", "n3  patience: ");
     assertThat(json.get("leader").textValue()).isEqualTo(leader.value());
     assertThat(json.get("replicas")).hasSize(3);
     assertThat(json.get("replicas").get(0).get("counters").has("commands_applied")).isTrue();
@@ -249,8 +251,10 @@ class GroupCommandsTest {
     group.start(victim);
 
     assertThat(table.out().lines().filter(line -> line.startsWith(victim.value())).toList())
-        .singleElement()
-        .satisfies(line -> assertThat(line).contains("unreachable: "));
+        .satisfiesExactly(
+            row -> assertThat(row).endsWith("unreachable"),
+            detail -> assertThat(detail).contains("unreachable: "));
+    assertThat(table.out().lines()).allMatch(line -> line.length() <= 120);
     assertThat(table.code()).isZero();
   }
 
@@ -271,7 +275,7 @@ class GroupCommandsTest {
 
     CommandRun run = CommandRun.of("status", "--connect", one, "--timeout", "60s");
 
-    assertThat(run.out()).contains("n1", "n2", "n3").hasLineCount(7);
+    assertThat(run.out()).contains("n1  health: ", "n2  health: ", "n3  health: ");
   }
 
   @Test

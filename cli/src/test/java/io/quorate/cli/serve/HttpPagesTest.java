@@ -77,7 +77,7 @@ class HttpPagesTest {
           Json.parse(status.out()).get("replicas").get(0).findValuesAsText("since");
       assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
       assertThat(CommandRun.of("status", "--config", group.config()).out())
-          .contains(" in epoch ", " since " + roles.get(roles.size() - 1));
+          .contains(" in epoch ", " at " + roles.get(roles.size() - 1));
     }
   }
 
