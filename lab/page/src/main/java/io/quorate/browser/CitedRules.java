@@ -53,7 +53,7 @@ final class CitedRules {
               List.of("^commit ", "Acknowledge without gaps"),
               List.of("^\\w+ Push\\b", "Link by hash and epoch"),
               List.of(
-                  "^\\w+ (Ping|Pong|Heartbeat)|no take-over",
+                  "^\\w+ (Ping|Pong|Heartbeat)|no takeover",
                   "Take over only from a silent leader"));
     };
   }

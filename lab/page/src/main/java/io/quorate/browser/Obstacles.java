@@ -48,7 +48,7 @@ final class Obstacles {
   void hear(Told event) {
     String what = event.what();
     if (event.kind().equals("ignore")
-        && what.matches(".*: (of|stale|unexpected) (term|view|epoch|ballot) .*")) {
+        && what.matches(".*: (sent in|stale|unexpected) (term|view|epoch|ballot) .*")) {
       if (explained.add(event.at() + what.substring(what.indexOf(" from ")))) {
         say(
             event.at(),

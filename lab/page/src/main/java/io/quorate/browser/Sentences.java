@@ -55,7 +55,7 @@ final class Sentences {
     if (what.contains("no vote:") || what.contains("no promise:")) {
       return "{at} rejects the candidate, which needs a quorum to become leader.";
     }
-    if (what.contains("no take-over:")) {
+    if (what.contains("no takeover:")) {
       return "{at} does not take over, because the leader is still writing to the bucket.";
     }
     if (what.contains("are overwritten by")) {
@@ -64,7 +64,7 @@ final class Sentences {
     if (what.contains("log mismatch")) {
       return "The logs differ here, so {at} looks for the last entry that both have.";
     }
-    if (what.contains("waiting for the primary") || what.contains("heard no leader")) {
+    if (what.contains("waiting for the primary")) {
       return "{at} has not heard from the leader, and tries to replace it.";
     }
     if (what.contains("steps down") || what.contains("resigns")) {
