@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.quorate.s3</module.name>
-    <!-- As in Egypt, where numbers have other digits. -->
+    <!-- Run the tests in a locale that formats numbers with non-ASCII digits. -->
     <test.language>-Duser.language=ar -Duser.country=EG</test.language>
   </properties>
 
@@ -33,8 +33,8 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <!-- Its HTTP client is named: of several on the path the SDK would take any. Netty's holds no thread
-         for a request under way and repeats nothing on a lost connection. -->
+    <!-- The HTTP client is chosen explicitly, or the SDK would pick any on the class path.
+         Netty needs no thread per request and does not retry after a lost connection. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -49,8 +49,8 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>netty-nio-client</artifactId>
     </dependency>
-    <!-- Where credentials come from a service, the SDK looks for these on the path: roles of Kubernetes
-         service accounts and assumed ones (sts), SSO (sso, ssooidc), "aws login" (signin). -->
+    <!-- The SDK loads these modules to get credentials from a service: Kubernetes
+         service accounts and assumed roles (sts), SSO (sso, ssooidc), "aws login" (signin). -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
@@ -100,7 +100,7 @@
       <artifactId>url-connection-client</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Only for io.quorate.s3.world; users of the backend do not get it. -->
+    <!-- Needed only by io.quorate.s3.world. It is not a transitive dependency. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-testkit</artifactId>

@@ -13,11 +13,11 @@
 
   <artifactId>quorate-storage-disk</artifactId>
   <name>quorate-storage-disk</name>
-  <description>What a replica keeps on disk: its log in segment files, its vote, its snapshots.</description>
+  <description>On-disk storage for a replica's log, hard state and snapshots.</description>
 
   <properties>
     <module.name>io.quorate.disk</module.name>
-    <!-- As in Egypt, where numbers have other digits. -->
+    <!-- Run the tests in a locale that formats numbers with non-ASCII digits. -->
     <test.language>-Duser.language=ar -Duser.country=EG</test.language>
   </properties>
 

@@ -13,11 +13,11 @@
 
   <artifactId>quorate-storage-rocksdb</artifactId>
   <name>quorate-storage-rocksdb</name>
-  <description>A log in RocksDB, beside what quorate-storage-disk keeps.</description>
+  <description>RocksDB storage for the log and for state machines.</description>
 
   <properties>
     <module.name>io.quorate.rocksdb</module.name>
-    <!-- As in Egypt, where numbers have other digits. -->
+    <!-- Run the tests in a locale that formats numbers with non-ASCII digits. -->
     <test.language>-Duser.language=ar -Duser.country=EG</test.language>
   </properties>
 

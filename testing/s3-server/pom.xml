@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A module of its own: a server for development and tests, which nobody should find on the class
-     path of a program that only uses the S3 backend. -->
+<!-- This development and test server is a separate module, to keep it off the class
+     path of applications that only use the S3 backend. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -22,12 +22,12 @@
   </properties>
 
   <dependencies>
-    <!-- The files of objects in a folder, which it serves. -->
+    <!-- Provides the on-disk layout of objects. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-s3</artifactId>
     </dependency>
-    <!-- The contract of object stores, which it must keep. -->
+    <!-- Provides the object store contract tests. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-sim</artifactId>

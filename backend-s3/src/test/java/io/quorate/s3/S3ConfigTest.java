@@ -44,7 +44,8 @@ final class S3ConfigTest {
   }
 
   /**
-   * With these, a vanished leader is missed in time to replace it within 3 s (two replicas remain).
+   * The defaults must detect a failed leader early enough for one of two followers to replace it
+   * within 3 s.
    */
   @Test
   void defaultsFindAFailureInTime() {

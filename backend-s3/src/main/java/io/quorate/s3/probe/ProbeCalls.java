@@ -131,7 +131,9 @@ final class ProbeCalls {
       trouble = describe(results.get(0));
     }
     if (unclear) {
-      timeoutNanos = Math.min(2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4)); // slow?
+      timeoutNanos =
+          Math.min(
+              2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4)); // the store may be slow
     }
     return results;
   }

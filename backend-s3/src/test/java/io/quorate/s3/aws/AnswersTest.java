@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What each answer of a store means to the protocol. */
+/** Tests how S3 error responses are mapped to results. */
 @Timeout(60)
 final class AnswersTest {
 
@@ -99,7 +99,8 @@ final class AnswersTest {
     try (ScriptedServer server = ScriptedServer.failing(status, code, Map.of())) {
       ObjectResult result = server.call(request(kind));
       assertThat(ObjectCounters.outcome(result)).as("%s", result).isEqualTo(outcome);
-      // The core repeats, not the SDK: a repeated conditional write would hide its first answer.
+      // Only the protocol may retry. An SDK retry of a conditional write would hide the first
+      // response.
       assertThat(server.seen()).hasSize(1);
     }
   }
@@ -150,7 +151,7 @@ final class AnswersTest {
     }
   }
 
-  /** Gateways answer so while what is behind them restarts, and say it to everybody. */
+  /** Gateways send such responses to all clients while the store behind them restarts. */
   @ParameterizedTest
   @CsvSource({
     "404, text/html, <html><body><h1>404 Not Found</h1></body></html>",

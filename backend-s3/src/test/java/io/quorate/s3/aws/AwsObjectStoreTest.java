@@ -77,7 +77,10 @@ final class AwsObjectStoreTest {
     }
   }
 
-  /** The first request leaves its connection in the pool; the server cuts it under the second. */
+  /**
+   * The first request leaves a pooled connection, which the server closes during the second
+   * request.
+   */
   @Test
   void aPooledConnectionThatIsLostIsNotRepeatedEither() throws IOException {
     List<String> keys = new ArrayList<>();
@@ -100,7 +103,7 @@ final class AwsObjectStoreTest {
   @Test
   void nobodyAtTheEndpointIsUnclearAndNamed() throws IOException {
     try (Socket held = new Socket()) {
-      // Bound and not listening: refuses, and nobody else gets it.
+      // Reserves a port that refuses connections.
       held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       URI endpoint = URI.create("http://127.0.0.1:" + held.getLocalPort());
       refused(endpoint);
@@ -108,8 +111,8 @@ final class AwsObjectStoreTest {
   }
 
   /**
-   * The SDK loses one refused connection in seventy: of that attempt nothing is heard, and only its
-   * own time ends it. So a few are made.
+   * Makes several attempts, because the SDK fails to report about one refused connection in 70.
+   * Such an attempt ends only by timing out.
    */
   private static void refused(URI endpoint) {
     try (AwsObjectStore store =
@@ -135,14 +138,17 @@ final class AwsObjectStoreTest {
       assertThat(put.headers().getFirst("If-None-Match")).isEqualTo("*");
       assertThat(put.headers().getFirst("If-Match")).isNull();
       assertThat(put.headers().getFirst("x-amz-checksum-crc32c")).isEqualTo("AdXmWA==");
-      // Not in chunks: servers other than Amazon's stumble over them.
+      // Chunked encoding is disabled because some S3-compatible servers do not support it.
       assertThat(put.headers().getFirst("Content-Encoding")).isNull();
       assertThat(put.headers().getFirst("x-amz-trailer")).isNull();
       assertThat(put.body()).containsExactly(7, 8);
     }
   }
 
-  /** The SDK would ask for leave from 1 MiB on, and wait without end where nobody gives it. */
+  /**
+   * By default the SDK sends Expect: 100-continue for 1 MiB or more, and hangs if the server
+   * ignores it.
+   */
   @Test
   void aLargeWriteAsksForNoLeave() throws IOException {
     byte[] bytes = new byte[3 << 20];
@@ -189,7 +195,7 @@ final class AwsObjectStoreTest {
     }
   }
 
-  /** In a JVM of its own: its environment must have no credentials, and its screen is looked at. */
+  /** Uses a separate JVM to remove credentials from the environment and to capture all output. */
   @Test
   void missingCredentialsAreNamedAndNothingElseIsPrinted() throws IOException {
     List<String> command =
@@ -219,7 +225,7 @@ final class AwsObjectStoreTest {
     }
   }
 
-  /** What the other JVM runs. */
+  /** Main class of the child JVM. */
   static final class WithoutCredentials {
     public static void main(String[] arguments) {
       BucketAccess access = BucketAccess.at(URI.create("http://127.0.0.1:9"), "orders");

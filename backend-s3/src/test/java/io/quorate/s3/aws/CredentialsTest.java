@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Credentials that a service hands out, as in Kubernetes and after {@code aws sso login}: the
- * service and the bucket are one server of this test, the client is a process with an environment
- * of its own.
+ * Tests credentials issued by a service, as in Kubernetes or after {@code aws sso login}. One mock
+ * server acts as both the service and the bucket. The client runs in a child process with its own
+ * environment.
  */
 @Timeout(60)
 @Tag("full")
@@ -75,7 +75,10 @@ final class CredentialsTest {
     server.stop(0);
   }
 
-  /** Hands out a role to who asks properly; a read of the bucket is told who signed it, and how. */
+  /**
+   * Issues credentials for valid STS and SSO requests. Other requests get back the access key and
+   * region that signed them.
+   */
   private static void answer(HttpExchange exchange) throws IOException {
     String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     String path = exchange.getRequestURI().getPath();
@@ -196,7 +199,7 @@ final class CredentialsTest {
     environment.put("AWS_PROFILE", "dev");
   }
 
-  /** Reads an object in a process with that environment. */
+  /** Reads an object in a child process, and returns the request's signer or the error. */
   private String signerOfARead() throws Exception {
     Path printed = home.resolve("printed");
     ProcessBuilder builder =
@@ -216,7 +219,7 @@ final class CredentialsTest {
     } finally {
       process.destroyForcibly();
     }
-    List<String> lines = Files.readAllLines(printed); // the SDK may have something to say, too
+    List<String> lines = Files.readAllLines(printed); // may include SDK log output
     return lines.stream()
         .filter(line -> line.startsWith(ANSWER))
         .findFirst()
@@ -224,7 +227,7 @@ final class CredentialsTest {
         .substring(ANSWER.length());
   }
 
-  /** The program of that process. */
+  /** Main class of the child process. */
   static final class Reader {
     public static void main(String[] arguments) {
       URI url = URI.create(System.getenv("BUCKET_AT"));

@@ -21,17 +21,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** A server that answers every request the same way, and remembers what it was sent. */
+/** A mock HTTP server that handles every request with the same script and records the requests. */
 final class ScriptedServer implements AutoCloseable {
   static final BucketAccess.Keys KEYS = new BucketAccess.Keys("access", "secret");
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** What it does with a request. */
+  /** Produces the response to a request. */
   interface Script {
     void answer(HttpExchange exchange) throws IOException;
   }
 
-  /** A request as it came. */
+  /** A recorded request. */
   record Seen(String method, String path, Headers headers, byte[] body) {}
 
   private final HttpServer server;
@@ -58,7 +58,7 @@ final class ScriptedServer implements AutoCloseable {
     server.start();
   }
 
-  /** Answers with an error document. */
+  /** Returns a server that responds with an S3 error document. */
   static ScriptedServer failing(int status, String code, Map<String, String> headers)
       throws IOException {
     String xml =
@@ -68,7 +68,7 @@ final class ScriptedServer implements AutoCloseable {
     return saying(status, "application/xml", empty ? "" : xml, headers);
   }
 
-  /** Answers with these words. */
+  /** Returns a server that responds with the given status, content type and body. */
   static ScriptedServer saying(int status, String type, String text) throws IOException {
     return saying(status, type, text, Map.of());
   }
@@ -88,7 +88,7 @@ final class ScriptedServer implements AutoCloseable {
     });
   }
 
-  /** Answers that all is well, with an ETag. */
+  /** Returns a server that responds with 200 and an ETag. */
   static ScriptedServer storing() throws IOException {
     return new ScriptedServer(exchange -> {
       exchange.getResponseHeaders().set("ETag", "\"abc\"");
@@ -108,7 +108,7 @@ final class ScriptedServer implements AutoCloseable {
     return seen;
   }
 
-  /** One request by a store of its own. */
+  /** Sends one request with a new client. */
   ObjectResult call(ObjectRequest request) {
     try (AwsObjectStore store = AwsObjectStore.open(access())) {
       return call(store, request);

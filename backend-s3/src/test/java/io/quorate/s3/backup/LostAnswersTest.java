@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Cleanup after backups and restores when the store executes a request and does not answer. */
+/** Tests backup and restore cleanup when the store executes a request but the response is lost. */
 public final class LostAnswersTest {
   private static final byte[] CONTENT = {1, 2, 3};
   private static final byte[] MANIFEST = {'m'};
@@ -111,7 +111,7 @@ public final class LostAnswersTest {
   @Test
   void onlyAManifestMakesABackup() throws IOException {
     BlockingStore.forBackups(bucket.open())
-        .put("monday/", new byte[0]); // a console's directory marker
+        .put("monday/", new byte[0]); // a directory marker from the S3 console
 
     assertThat(backups.list()).containsEntry("monday", false);
   }

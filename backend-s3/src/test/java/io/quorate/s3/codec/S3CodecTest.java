@@ -21,7 +21,7 @@ import io.quorate.sim.contract.CodecContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages as bytes: there and back, and as earlier releases wrote them. */
+/** Tests message round trips and wire compatibility with earlier releases. */
 final class S3CodecTest implements CodecContract<S3Message> {
   private final S3Codec codec = new S3Codec();
 
@@ -66,7 +66,7 @@ final class S3CodecTest implements CodecContract<S3Message> {
     return message instanceof Push push ? List.of(push.entry().frame()) : List.of();
   }
 
-  /** A damaged entry, none, several, and one of a later epoch than the sender's are refused. */
+  /** A Push must carry exactly one intact entry whose epoch is not later than the sender's. */
   @Test
   void entriesAreChecked() {
     WireMessage whole = codec.encode(new Push(3, 17, entry()));

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Another JVM that writes to a folder: it prints {@code ready}, and begins when told to. */
+/**
+ * A child JVM that writes to a directory store. It prints {@code ready}, then waits for a start
+ * signal.
+ */
 final class FolderProcess implements AutoCloseable {
   private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
@@ -40,21 +43,20 @@ final class FolderProcess implements AutoCloseable {
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
   }
 
-  /** Waits until it is ready. */
   void awaitReady() throws IOException {
     if (!"ready".equals(out.readLine())) {
-      throw new IOException("the process did not come up");
+      throw new IOException("the child process failed to start");
     }
   }
 
-  /** Lets it begin. */
+  /** Sends the start signal. */
   void go() throws IOException {
     PrintWriter in = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8));
     in.println("go");
     in.flush();
   }
 
-  /** The next lines that it prints: as many, or all until its end. */
+  /** Reads up to {@code count} lines of output, or fewer if the process exits. */
   List<String> lines(int count) throws IOException {
     List<String> lines = new ArrayList<>();
     for (String line; lines.size() < count && (line = out.readLine()) != null; ) {
@@ -63,7 +65,7 @@ final class FolderProcess implements AutoCloseable {
     return lines;
   }
 
-  /** Ends it as kill -9 does; what it had printed can still be read. */
+  /** Kills the process with SIGKILL. Its output remains readable. */
   void kill() {
     process.toHandle().destroyForcibly();
     process.onExit().join();
@@ -75,7 +77,7 @@ final class FolderProcess implements AutoCloseable {
     out.close();
   }
 
-  /** One request, waited for. */
+  /** Sends a request and waits for the result. */
   static ObjectResult call(FolderStore store, ObjectRequest request) {
     CompletableFuture<ObjectResult> result = new CompletableFuture<>();
     store.submit(request, TIMEOUT_NANOS, result::complete);
@@ -86,12 +88,12 @@ final class FolderProcess implements AutoCloseable {
     FolderStore store = FolderStore.open(Path.of(folder));
     System.out.println("ready");
     if (System.in.read() < 0) {
-      throw new IOException("nobody waits");
+      throw new IOException("stdin was closed before the start signal");
     }
     return store;
   }
 
-  /** Creates each slot if it is the first, and counts by compare-and-swap. */
+  /** Races to create each slot and to increment a counter with compare-and-set. */
   static final class Race {
     static final int ROUNDS = 150;
 
@@ -121,7 +123,7 @@ final class FolderProcess implements AutoCloseable {
     }
   }
 
-  /** Writes many keys at once, and prints every answer that is not as it should be. */
+  /** Writes many keys concurrently and prints any unexpected results. */
   static final class Crowd {
     private static final int KEYS = 16;
     private static final int ROUNDS = 40;
@@ -147,7 +149,7 @@ final class FolderProcess implements AutoCloseable {
     }
   }
 
-  /** Writes slot after slot, and the root after each, until it is killed. */
+  /** Writes consecutive slots, updating the root after each one, until it is killed. */
   static final class WriteUntilKilled {
     public static void main(String[] arguments) throws IOException {
       try (FolderStore store = ready(arguments[0])) {
@@ -163,7 +165,7 @@ final class FolderProcess implements AutoCloseable {
           if (replaced instanceof ObjectResult.Stored stored) {
             etag = stored.etag();
           }
-          // One write for the whole line: a kill cannot cut it in two.
+          // Print the line with a single write, so that a kill cannot truncate it.
           System.out.println(slot + " " + created.getClass().getSimpleName());
         }
       }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several processes on one folder, and processes that are killed. */
+/** Tests a directory store with concurrent and killed processes. */
 @Timeout(120)
 @Tag("full")
 final class FolderProcessTest {
@@ -48,7 +48,9 @@ final class FolderProcessTest {
     }
   }
 
-  /** The kernel, which takes the threads of a process for one, sees deadlocks among them. */
+  /**
+   * The kernel treats all threads of a process as one lock owner, so it reports false deadlocks.
+   */
   @Test
   void threadsOfTwoProcessesWaitForEachOther() throws IOException {
     try (FolderStore store = FolderStore.open(temporary);
@@ -71,7 +73,8 @@ final class FolderProcessTest {
       try (FolderStore store = FolderStore.open(temporary)) {
         for (String line : announced) {
           long slot = Long.parseLong(line.split(" ")[0]);
-          // The last process may have been killed between a slot and its root.
+          // The previous process may have been killed after writing a slot but before updating the
+          // root.
           assertThat(line.split(" ")[1]).isIn("Stored", "PreconditionFailed");
           assertThat(FolderProcess.call(store, new ObjectRequest.Get("log/" + slot, null)))
               .isInstanceOfSatisfying(
@@ -97,7 +100,6 @@ final class FolderProcessTest {
     }
   }
 
-  /** A process that dies while it holds a lock leaves none behind. */
   @Test
   void aKilledProcessLocksNobodyOut() throws IOException {
     try (FolderStore store = FolderStore.open(temporary)) {

@@ -87,7 +87,9 @@ final class FolderStoreTest {
     }
   }
 
-  /** A replica and its node both close their store; the neighbour in the same process lives on. */
+  /**
+   * A replica and its node both close the store. That must not affect other stores in the process.
+   */
   @Test
   void aStoreClosedTwiceLeavesItsNeighbourTheLocks() throws IOException {
     try (FolderStore neighbour = FolderStore.open(temporary)) {

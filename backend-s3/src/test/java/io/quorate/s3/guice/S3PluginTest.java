@@ -141,7 +141,7 @@ final class S3PluginTest {
     assertThat(document.problems()).isEmpty();
   }
 
-  /** Such a file was right when the timeout was 3 s by default. */
+  /** This configuration was valid when the default timeout was 3 s, and must remain valid. */
   @Test
   void aLongHeartbeatIntervalAloneStillHasATimeoutThatFits() {
     ConfigDocument document = document(LEAST + ", heartbeat-interval = 1 s");

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group with epoch 1 (slots 1 to 4, sealed at 5), epoch 2 (slots 5 to 8, open), and a snapshot to
- * slot 3, in a folder; then something happens to it.
+ * Each test modifies and inspects a group that has epoch 1 (slots 1 to 4, sealed at 5), epoch 2
+ * (slots 5 to 8, open) and a snapshot at slot 3.
  */
 class PrefixInspectorTest {
   private static final GroupId NAME = GroupId.of("orders");

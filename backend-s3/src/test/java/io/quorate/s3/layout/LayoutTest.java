@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects of the bucket as bytes: there and back, as earlier releases wrote them, and damaged. */
+/**
+ * Tests the object formats: round trips, compatibility with earlier releases and corruption
+ * detection.
+ */
 final class LayoutTest {
   private static final String GOLDEN = "objects-v1.txt";
   private static final GroupId ORDERS = GroupId.of("orders");
@@ -201,7 +204,7 @@ final class LayoutTest {
     assertThat(Root.decode("root", ORDERS, firstRoot().bytes())).isEqualTo(firstRoot());
   }
 
-  /** What version 1 wrote is still read, and still written. */
+  /** Both encoding and decoding must match the golden file for format version 1. */
   @Test
   void oldBytesStillDecode() throws IOException, CorruptObject {
     Map<String, byte[]> golden = golden();
@@ -239,7 +242,7 @@ final class LayoutTest {
     return golden;
   }
 
-  /** No flipped bit and no cut goes unnoticed, and none ends in another exception. */
+  /** Every bit flip and truncation must cause a {@code CorruptObject}, and no other exception. */
   @Test
   void damageIsRefused() {
     Random random = new Random(5);
@@ -255,7 +258,7 @@ final class LayoutTest {
         });
   }
 
-  /** Sound envelopes around nonsense: the fields inside are checked as well. */
+  /** The fields of the body are validated even if the checksums match. */
   @Test
   void nonsenseBehindASoundEnvelopeIsRefused() {
     Random random = new Random(6);

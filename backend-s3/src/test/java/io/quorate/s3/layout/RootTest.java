@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What each step of the protocol makes of the root. */
+/** Tests how takeovers and snapshots change the root. */
 final class RootTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final Leader ONE = new Leader(NodeId.of("n1"), new UUID(1, 1));
@@ -62,7 +62,7 @@ final class RootTest {
     assertThat(root.segmentOf(6)).extracting(Segment::epoch).isEqualTo(1L);
     assertThat(root.segmentOf(7)).extracting(Segment::epoch).isEqualTo(2L);
     assertThat(root.leaseMillis()).isEqualTo(5_000);
-    assertThat(root.timeFloorNanos()).as("never lower").isEqualTo(100);
+    assertThat(root.timeFloorNanos()).as("time floor must not decrease").isEqualTo(100);
     assertThat(root.group()).isEqualTo(before.group());
     assertThat(root.sameAs(before)).isFalse();
   }
@@ -115,7 +115,7 @@ final class RootTest {
     assertThat(once.published(nonce(), place(90, 1), 10).truncateSlot()).isEqualTo(51);
     assertThat(once.published(nonce(), place(90, 1), 70).truncateSlot()).isEqualTo(21);
     assertThat(once.published(nonce(), place(90, 1), 500).truncateSlot())
-        .as("never lower")
+        .as("watermark must not decrease")
         .isEqualTo(1);
     Root twice = once.published(nonce(), place(90, 1), 0);
     assertThat(twice.previousSnapshot()).isEqualTo(place(50, 1));

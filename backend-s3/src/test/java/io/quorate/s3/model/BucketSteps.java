@@ -9,7 +9,9 @@ import io.quorate.s3.model.Request.Publish;
 import io.quorate.s3.model.Request.TakeOver;
 import io.quorate.s3.model.Violation.Promise;
 
-/** The bucket executes a request, and its answer is lost or arrives. */
+/**
+ * Model transitions in which the bucket executes a request and the response is delivered or lost.
+ */
 final class BucketSteps {
   private BucketSteps() {}
 
@@ -20,7 +22,7 @@ final class BucketSteps {
         State unheard = state.copy();
         unheard.requests = state.requests.without(i);
         boolean done = execute(unheard, request);
-        steps.add(unheard, "%s: %s, answer lost", request, done ? "done" : "412");
+        steps.add(unheard, "%s: %s, response lost", request, done ? "done" : "412");
         if (isAwaited(state, request, done)) {
           State heard = unheard.copy();
           answer(heard, request, done);
@@ -40,7 +42,10 @@ final class BucketSteps {
           if (replace.end() != state.log().last() + 1) {
             throw new Violation(
                 Promise.EPOCH_BEGINS_AT_THE_END,
-                "at slot " + replace.end() + ", the log ends with " + state.log().last());
+                "the epoch starts at slot "
+                    + replace.end()
+                    + ", but the log ends at slot "
+                    + state.log().last());
           }
           state.root = state.root.takenOver(replace.version(), replace.end());
           state.commit();
@@ -70,7 +75,10 @@ final class BucketSteps {
     return absent;
   }
 
-  /** Whether the answer makes a difference. A root that was not replaced is read again instead. */
+  /**
+   * Returns true if the response affects the sender. After a failed root update, the sender reads
+   * the root instead.
+   */
   private static boolean isAwaited(State state, Request request, boolean done) {
     return switch (request) {
       case CreateEntry create -> {
@@ -81,12 +89,12 @@ final class BucketSteps {
       }
       case TakeOver replace -> done && isAwaited(state, replace.node(), replace.version());
       case Publish replace -> done && isAwaited(state, replace.node(), replace.version());
-      case CreateSeal create -> false; // whoever seals reads the slot
+      case CreateSeal create -> false; // the sender reads the slot instead
       case Delete delete -> false;
     };
   }
 
-  /** Versions are given once, so nobody else, and no later process, waits for this one. */
+  /** Versions are unique, so only the process that sent the update can be waiting for it. */
   private static boolean isAwaited(State state, int node, int version) {
     return state.replica(node).replacement == version;
   }

@@ -2,22 +2,22 @@
 
 package io.quorate.s3.model;
 
-/** What may happen only so often in one history, so that there are finitely many of them. */
+/** Actions whose count per execution is limited, to keep the state space finite. */
 enum Budget {
-  /** Commands that are proposed. */
+  /** Proposed commands. */
   COMMANDS,
-  /** Snapshots that are published; each moves the watermark. */
+  /** Published snapshots. Each one advances the watermark. */
   SNAPSHOTS,
-  /** Requests that are sent again. */
+  /** Retried requests. */
   REPETITIONS,
-  /** Reads that are asked for. */
+  /** Read requests. */
   READS,
-  /** Processes that die, and begin anew without any memory. */
+  /** Crashes, after which the process restarts with no state. */
   CRASHES,
-  /** Claims that are given up by their replica. */
+  /** Takeover attempts that the candidate abandons. */
   CLAIMS_GIVEN_UP,
-  /** Objects beyond a recorded end that the sweeper deletes. */
+  /** Deletions of unreferenced objects by the garbage collector. */
   SWEPT,
-  /** Leaders that seal their own epoch to hand over. */
+  /** Leadership transfers, in which the leader seals its own epoch. */
   HANDOVERS
 }

@@ -5,7 +5,8 @@ package io.quorate.s3.model;
 import io.quorate.s3.model.Replica.Role;
 
 /**
- * Takes an epoch over: reads the log to its end, which it makes by seals, and replaces the root.
+ * Model transitions of a takeover: the candidate seals the log, reads it to its end and replaces
+ * the root.
  */
 final class ClaimSteps {
   private ClaimSteps() {}
@@ -68,14 +69,15 @@ final class ClaimSteps {
     if (state.root.version == claimant.replacement) {
       State after = state.copy();
       won(after, node);
-      steps.add(after, "n%s reads the root: it has won epoch %s", node, state.root.epoch);
+      steps.add(
+          after, "n%s reads the root and learns that it won epoch %s", node, state.root.epoch);
     } else if (state.root.version != claimant.view.version) {
       lose(state, node, steps);
     } else if (state.may(Budget.REPETITIONS)) {
       State after = state.copy();
       after.spend(Budget.REPETITIONS);
       sendTakeOver(after, node);
-      steps.add(after, "n%s sends its root again", node);
+      steps.add(after, "n%s retries its root update", node);
     }
     giveUp(state, node, steps);
   }
@@ -85,7 +87,7 @@ final class ClaimSteps {
     Replica loser = after.change(node);
     loser.follow();
     loser.view = state.root;
-    steps.add(after, "n%s reads the root: it has lost", node);
+    steps.add(after, "n%s reads the root and learns that its takeover failed", node);
   }
 
   private static void giveUp(State state, int node, Steps steps) {
@@ -93,7 +95,7 @@ final class ClaimSteps {
       State after = state.copy();
       after.spend(Budget.CLAIMS_GIVEN_UP);
       after.change(node).follow();
-      steps.add(after, "n%s gives its claim up", node);
+      steps.add(after, "n%s abandons its takeover", node);
     }
   }
 

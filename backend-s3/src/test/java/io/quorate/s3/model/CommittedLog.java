@@ -5,8 +5,8 @@ package io.quorate.s3.model;
 import io.quorate.s3.model.Violation.Promise;
 
 /**
- * What is committed, by the commit rule, and what anybody was told of it. No replica sees this; it
- * is what their promises are measured by.
+ * The reference log and the outcomes that clients have observed. It is hidden from the replicas and
+ * used only to check invariants.
  */
 final class CommittedLog {
   private final byte[] commands;
@@ -40,7 +40,7 @@ final class CommittedLog {
     return epochs[slot];
   }
 
-  /** The highest slot whose effects anybody has seen, by an acknowledgement or a read. */
+  /** Returns the highest slot that a client has observed through an acknowledgement or a read. */
   int shown() {
     return shown;
   }
@@ -52,22 +52,22 @@ final class CommittedLog {
     checkDenied();
   }
 
-  /** Somebody is told that this command is in the log at this slot. */
+  /** Records that a command was acknowledged at the given slot. */
   void acknowledge(int slot, int command) {
     if (slot > last || commands[slot] != command) {
       throw new Violation(
           Promise.ACKNOWLEDGED_IS_LOGGED,
-          "command " + command + " at slot " + slot + ", where there is " + at(slot));
+          "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
     }
     show(slot);
   }
 
-  /** Somebody reads a state that includes this slot. */
+  /** Records that a read observed the given slot. */
   void show(int slot) {
     shown = Math.max(shown, slot);
   }
 
-  /** Somebody is told that this command will never be in the log. */
+  /** Records that a client was notified that the command will never commit. */
   void deny(int command) {
     denied |= 1 << command;
     checkDenied();
@@ -82,12 +82,12 @@ final class CommittedLog {
     }
   }
 
-  /** A replica applies this command as that of this slot. */
+  /** Checks that a command applied by a replica matches the log. */
   void checkApplied(int slot, int command) {
     if (slot > last || commands[slot] != command) {
       throw new Violation(
           Promise.APPLIED_IS_LOGGED,
-          "command " + command + " at slot " + slot + ", where there is " + at(slot));
+          "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
     }
   }
 

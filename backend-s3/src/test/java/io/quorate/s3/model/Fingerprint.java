@@ -2,7 +2,7 @@
 
 package io.quorate.s3.model;
 
-/** 64 bits that stand for a state: two states with the same ones are taken for equal. */
+/** A 64-bit hash of a model state. States with equal hashes are treated as equal. */
 final class Fingerprint {
   private long value = 0x9E3779B97F4A7C15L;
 

@@ -2,12 +2,12 @@
 
 package io.quorate.s3.model;
 
-/** A set of fingerprints, eight bytes and a bit for each. */
+/** A compact open-addressing hash set of 64-bit fingerprints. */
 final class Fingerprints {
   private long[] table = new long[1 << 16];
   private int size;
 
-  /** Whether it was not there before. */
+  /** Adds a fingerprint and returns true if it was not already present. */
   boolean add(long fingerprint) {
     long wanted = fingerprint == 0 ? 1 : fingerprint;
     if (!put(table, wanted)) {

@@ -4,7 +4,7 @@ package io.quorate.s3.model;
 
 import io.quorate.s3.model.Replica.Role;
 
-/** Follows the log in the bucket, and may begin to claim the next epoch at any time. */
+/** Model transitions of a follower, which reads the log and may start a takeover at any time. */
 final class FollowerSteps {
   private FollowerSteps() {}
 
@@ -41,7 +41,7 @@ final class FollowerSteps {
     }
   }
 
-  /** Whether there is an entry that may follow the last one. */
+  /** Returns true if the slot holds an entry that is a valid successor of the previous one. */
   static boolean links(State state, int epoch, int slot) {
     boolean ascends =
         epoch >= state.log().epochOf(slot - 1) || !state.scope.keeps(Rule.LINK_BY_HASH_AND_EPOCH);
@@ -65,8 +65,8 @@ final class FollowerSteps {
       if (leader.role == Role.LEADING && leader.applied >= next) {
         State after = state.copy();
         after.change(node).applied = next;
-        steps.add(after, "n%s is pushed slot %s by n%s", node, next, other);
-        return; // whoever pushes it, it is the same entry
+        steps.add(after, "n%s receives slot %s from n%s", node, next, other);
+        return; // every leader would push the same entry
       }
     }
   }
@@ -78,7 +78,7 @@ final class FollowerSteps {
       Replica claimant = after.change(node);
       claimant.follow();
       claimant.role = Role.SEALING;
-      steps.add(after, "n%s claims the epoch after %s", node, view.epoch);
+      steps.add(after, "n%s starts a takeover of epoch %s", node, view.epoch);
     }
   }
 }

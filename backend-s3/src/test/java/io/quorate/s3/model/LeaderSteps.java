@@ -4,7 +4,10 @@ package io.quorate.s3.model;
 
 import io.quorate.s3.model.Violation.Promise;
 
-/** Writes the log of its epoch, publishes snapshots, and finds out when its epoch is over. */
+/**
+ * Model transitions of a leader, which appends entries, publishes snapshots and detects the end of
+ * its epoch.
+ */
 final class LeaderSteps {
   private LeaderSteps() {}
 
@@ -61,12 +64,12 @@ final class LeaderSteps {
       if (state.object(leader.epoch, slot) != State.ABSENT) {
         State after = state.copy();
         onFound(after, node, slot);
-        steps.add(after, "n%s reads its slot %s", node, slot);
+        steps.add(after, "n%s reads back slot %s", node, slot);
       }
     }
   }
 
-  /** A leader has looked what one of its slots holds. */
+  /** Handles the result of reading back an in-flight slot. */
   static void onFound(State state, int node, int slot) {
     Replica leader = state.change(node);
     int found = state.object(leader.epoch, slot);
@@ -77,11 +80,12 @@ final class LeaderSteps {
       onDurable(state, node, slot);
     } else if (found != State.ABSENT) {
       throw new Violation(
-          Promise.SLOTS_HAVE_ONE_WRITER, "n" + node + " finds command " + found + " at " + slot);
+          Promise.SLOTS_HAVE_ONE_WRITER,
+          "n" + node + " finds another writer's command " + found + " at slot " + slot);
     }
   }
 
-  /** One of its slots is in the bucket. */
+  /** Handles the confirmation that a slot is durable. */
   static void onDurable(State state, int node, int slot) {
     state.change(node).setDurable(slot);
     advance(state, node);
@@ -112,7 +116,9 @@ final class LeaderSteps {
     }
   }
 
-  /** Its epoch is over: what is below the end is in the log, the rest never will be. */
+  /**
+   * Ends the leader's epoch. Slots below {@code end} are committed, and the others never will be.
+   */
   private static void resolve(State state, int node, int end) {
     Replica leader = state.change(node);
     CommittedLog log = state.changeLog();
@@ -151,7 +157,7 @@ final class LeaderSteps {
     }
   }
 
-  /** Its own snapshot is in the root. */
+  /** Handles the confirmation that the root references the leader's new snapshot. */
   static void onPublished(State state, int node) {
     Replica leader = state.change(node);
     Root before = leader.view;
@@ -180,28 +186,32 @@ final class LeaderSteps {
     if (root.epoch != leader.epoch) {
       State after = state.copy();
       resolve(after, node, root.endOf(leader.epoch));
-      steps.add(after, "n%s reads the root: epoch %s is over", node, leader.epoch);
+      steps.add(after, "n%s reads the root and learns that epoch %s has ended", node, leader.epoch);
       return;
     }
     if (root.version != leader.view.version) {
       State after = state.copy();
       onPublished(after, node);
-      steps.add(after, "n%s reads the root: its snapshot is there", node);
+      steps.add(after, "n%s reads the root and learns that its snapshot is published", node);
     }
     if (leader.sealSeen != 0 && leader.sealSeen == leader.applied + 1) {
       State after = state.copy();
       resolve(after, node, leader.sealSeen);
-      steps.add(after, "n%s reads the root: the seal at %s counts", node, leader.sealSeen);
+      steps.add(
+          after, "n%s reads the root and confirms the seal at slot %s", node, leader.sealSeen);
     }
     int leaseEnd = state.now + state.scope.leaseTicks();
     if (state.scope.hasLeases() && leader.leaseEnd < leaseEnd) {
       State after = state.copy();
       after.change(node).leaseEnd = leaseEnd;
-      steps.add(after, "n%s reads the root: its lease goes on", node);
+      steps.add(after, "n%s reads the root and renews its lease", node);
     }
   }
 
-  /** Deletes what is beyond a recorded end, and entries that came back below the watermark. */
+  /**
+   * Deletes objects after the end of an epoch, and entries that late writes recreated below the
+   * watermark.
+   */
   private static void sweep(State state, int node, Steps steps) {
     Root view = state.replica(node).view;
     for (int epoch = 1; state.may(Budget.SWEPT) && epoch <= view.epoch; epoch++) {
@@ -213,13 +223,13 @@ final class LeaderSteps {
           State after = state.copy();
           after.spend(Budget.SWEPT);
           after.send(new Request.Delete(epoch, slot));
-          steps.add(after, "n%s sweeps slot %s of epoch %s", node, slot, epoch);
+          steps.add(after, "n%s deletes slot %s of epoch %s", node, slot, epoch);
         }
       }
     }
   }
 
-  /** Ends its own epoch by a seal behind the last entry. */
+  /** Ends the leader's own epoch by sealing the slot after its last entry. */
   private static void handOver(State state, int node, Steps steps) {
     Replica leader = state.replica(node);
     boolean idle = leader.next == leader.applied + 1 && leader.next <= state.scope.slots();

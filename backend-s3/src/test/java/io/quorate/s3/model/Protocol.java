@@ -2,7 +2,7 @@
 
 package io.quorate.s3.model;
 
-/** All that may happen next. */
+/** The model's next-state relation, which enumerates all enabled transitions. */
 final class Protocol {
   private Protocol() {}
 
@@ -11,7 +11,7 @@ final class Protocol {
     if (state.now < state.scope.lastTick()) {
       State later = state.copy();
       later.now++;
-      steps.add(later, "it is %s", later.now);
+      steps.add(later, "the clock advances to %s", later.now);
     }
     for (int node = 0; node < state.scope.replicas(); node++) {
       if (state.may(Budget.CRASHES)) {
@@ -23,7 +23,7 @@ final class Protocol {
         } else {
           after.change(node).crash();
         }
-        steps.add(after, "n%s dies and begins anew", node);
+        steps.add(after, "n%s crashes and restarts", node);
       }
       switch (state.replica(node).role) {
         case FOLLOWER -> FollowerSteps.next(state, node, steps);

@@ -6,7 +6,7 @@ import io.quorate.s3.model.Replica.Read;
 import io.quorate.s3.model.Replica.Role;
 import io.quorate.s3.model.Violation.Promise;
 
-/** Linearizable reads: at the leader, at followers that ask it, and by its lease. */
+/** Model transitions for linearizable reads: leader reads, follower reads and lease reads. */
 final class ReadSteps {
   private ReadSteps() {}
 
@@ -38,7 +38,13 @@ final class ReadSteps {
     if (applied < needs) {
       throw new Violation(
           Promise.READS_ARE_FRESH,
-          "n" + node + " shows the state of slot " + applied + ", " + needs + " was shown before");
+          "n"
+              + node
+              + " serves a read at slot "
+              + applied
+              + ", but slot "
+              + needs
+              + " was already observed");
     }
   }
 
@@ -57,7 +63,7 @@ final class ReadSteps {
         State after = state.copy();
         after.spend(Budget.READS);
         after.change(node).read = new Read(state.log().shown(), other, leader.epoch, barrier, 0);
-        steps.add(after, "n%s asks n%s for a read", node, other);
+        steps.add(after, "n%s requests a read index from n%s", node, other);
       }
     }
   }
@@ -73,12 +79,13 @@ final class ReadSteps {
             || !state.scope.keeps(Rule.CHECK_THE_ROOT_AFTER_A_READ_HAS_COME);
     if (leader.leads(read.epoch()) && leader.applied >= read.barrier() && confirmed) {
       State after = state.copy();
-      // Slot 0 is also the answer of a leader that has applied nothing.
+      // Slot 0 means no reply yet, so use at least 1 even if the leader has applied nothing.
       after.change(node).read = read.answered(Math.max(1, leader.applied));
       if (node == read.leader() || leader.applied == 0) {
         serve(after, node, steps);
       } else {
-        steps.add(after, "n%s lets n%s read at %s", read.leader(), node, leader.applied);
+        steps.add(
+            after, "n%s replies to n%s with read index %s", read.leader(), node, leader.applied);
       }
     }
   }
@@ -89,6 +96,6 @@ final class ReadSteps {
     checkFresh(node, reader.applied, reader.read.needs());
     reader.read = null;
     after.changeLog().show(reader.applied);
-    steps.add(after, "n%s shows the state of slot %s", node, reader.applied);
+    steps.add(after, "n%s serves a read at slot %s", node, reader.applied);
   }
 }

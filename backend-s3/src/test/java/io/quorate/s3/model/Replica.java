@@ -4,16 +4,16 @@ package io.quorate.s3.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** What one replica knows. A process that dies forgets all of it. */
+/** The volatile state of one replica in the model. A crash erases all of it. */
 final class Replica implements Cloneable {
   private static final int MASK = 7;
 
-  /** The states of the protocol that differ in what may be done in them. */
+  /** The protocol phases that the model distinguishes. */
   enum Role {
     FOLLOWER,
-    /** Seals the epoch that it wants to take over, and reads it to its end. */
+    /** The candidate is sealing the current epoch and reading the log to its end. */
     SEALING,
-    /** Replaces the root. */
+    /** The candidate is replacing the root with a compare-and-set. */
     CASING,
     LEADING
   }
@@ -21,11 +21,11 @@ final class Replica implements Cloneable {
   /**
    * A linearizable read.
    *
-   * @param needs what anybody had been told when it was asked for
-   * @param leader who was asked
-   * @param epoch in which it led
-   * @param barrier what it must have applied before it answers
-   * @param slot its answer: the read may be served from there on; 0 before
+   * @param needs the highest slot that any client had observed when the read started
+   * @param leader the replica that received the request
+   * @param epoch that leader's epoch
+   * @param barrier the slot that the leader must apply before it replies
+   * @param slot the read index returned by the leader, or 0 before the reply
    */
   record Read(int needs, int leader, int epoch, int barrier, int slot) {
     Read answered(int at) {
@@ -39,13 +39,13 @@ final class Replica implements Cloneable {
   @Nullable Root view;
   @Nullable Read read;
 
-  /** Version of the root with which it wants to replace the present one; 0: none is under way. */
+  /** The new version in the in-flight root update, or 0 if there is none. */
   int replacement;
 
-  // A claim.
+  // Candidate state.
   int sealsSentThrough;
 
-  // A leader.
+  // Leader state.
   int epoch;
   int next;
   int durable;
@@ -67,7 +67,7 @@ final class Replica implements Cloneable {
     }
   }
 
-  /** Whose memory of a claim or an epoch is of no more use. */
+  /** Becomes a follower and clears all candidate and leader state. */
   void follow() {
     role = Role.FOLLOWER;
     read = null;
@@ -97,7 +97,7 @@ final class Replica implements Cloneable {
     view = null;
   }
 
-  /** Goes on with the epoch of the process before, behind the log as it finds it. */
+  /** Resumes the previous process's epoch at the current end of the log. */
   void resume(int logEnd) {
     Root own = view;
     incarnation++;
@@ -109,7 +109,7 @@ final class Replica implements Cloneable {
     return role == Role.LEADING && epoch == wanted;
   }
 
-  /** Whether one of its slots is under way. */
+  /** Returns true if the write to this slot is still in flight. */
   boolean awaits(int slot) {
     return slot > applied && slot < next && !isDurable(slot);
   }

@@ -2,21 +2,21 @@
 
 package io.quorate.s3.model;
 
-/** A request that changes the bucket, on its way there. */
+/** An in-flight request that modifies the bucket. */
 sealed interface Request {
 
-  /** Creates an entry under a key of its own epoch. */
+  /** Creates an entry in the sender's epoch. */
   record CreateEntry(int node, int incarnation, int epoch, int slot, int command)
       implements Request {}
 
   /** Creates a seal. */
   record CreateSeal(int node, int epoch, int slot) implements Request {}
 
-  /** Replaces the root by one with a later epoch that begins at {@code end}. */
+  /** Updates the root to start a new epoch at {@code end}. */
   record TakeOver(int node, int incarnation, int ifMatch, int version, int end)
       implements Request {}
 
-  /** Replaces the root by one that names a snapshot. */
+  /** Updates the root to reference a new snapshot. */
   record Publish(int node, int incarnation, int ifMatch, int version, int slot)
       implements Request {}
 

@@ -4,7 +4,9 @@ package io.quorate.s3.model;
 
 import java.util.Arrays;
 
-/** All that was sent and not yet executed; some of it never will be. Never changed itself. */
+/**
+ * An immutable multiset of requests that were sent but not yet executed. Some may never execute.
+ */
 final class Requests {
   static final Requests NONE = new Requests(new Request[0], 0);
 
@@ -38,7 +40,7 @@ final class Requests {
     return all[at];
   }
 
-  /** Whether an equal one stands before it: which of them is executed makes no difference. */
+  /** Returns true if an equal request precedes this one, so the search can skip it. */
   boolean isRepeated(int at) {
     for (int i = 0; i < at; i++) {
       if (all[i].equals(all[at])) {
@@ -48,7 +50,7 @@ final class Requests {
     return false;
   }
 
-  /** The same for the same requests in any order. */
+  /** Returns a hash that does not depend on the order of the requests. */
   long fingerprint() {
     return fingerprint;
   }

@@ -5,11 +5,11 @@ package io.quorate.s3.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The one object that is ever replaced. Never changed itself; its version stands for its ETag. */
+/** An immutable model of the root object. Its version serves as its ETag. */
 final class Root {
   static final int OPEN = 0;
 
-  /** Which epoch wrote which slots: up to {@code end}, or all if it is {@link #OPEN}. */
+  /** The slot range of one epoch. It is unbounded if {@code end} is {@link #OPEN}. */
   record Segment(int epoch, int start, int end) {
     boolean has(int slot) {
       return start <= slot && (end == OPEN || slot < end);
@@ -49,7 +49,7 @@ final class Root {
     return new Root(1, 1, 0, 1, List.of(new Segment(1, 1, OPEN)), List.of());
   }
 
-  /** Closes the open segment, and begins the next epoch there. */
+  /** Returns a root in which the open segment ends, and the next epoch starts, at {@code end}. */
   Root takenOver(int otherVersion, int end) {
     List<Segment> chain = new ArrayList<>(segments.subList(0, segments.size() - 1));
     Segment ending = open();
@@ -62,7 +62,7 @@ final class Root {
     return new Root(otherVersion, epoch + 1, snapshot, watermark, chain, ended);
   }
 
-  /** Names a snapshot; what it covers may be deleted from now on. */
+  /** Returns a root that references a new snapshot, whose slots may then be deleted. */
   Root published(int otherVersion, int slot) {
     List<Segment> chain = new ArrayList<>();
     for (Segment segment : segments) {
@@ -77,7 +77,7 @@ final class Root {
     return segments.get(segments.size() - 1);
   }
 
-  /** The epoch that writes this slot; 0 if the root does not tell. */
+  /** Returns the epoch that owns the slot, or 0 if no segment contains it. */
   int epochOf(int slot) {
     for (int i = segments.size() - 1; i >= 0; i--) {
       if (segments.get(i).has(slot)) {
@@ -87,7 +87,7 @@ final class Root {
     return 0;
   }
 
-  /** Where an earlier epoch ended, as the history records it. */
+  /** Returns the recorded end slot of an earlier epoch. */
   int endOf(int earlier) {
     return ends.get(earlier - 1);
   }

@@ -3,8 +3,8 @@
 package io.quorate.s3.model;
 
 /**
- * The rules of {@code docs/protocol/s3.md} on which safety rests, by their names. Each can be left
- * out, to see that a search finds what it is there for.
+ * The safety rules of {@code docs/protocol/s3.md}. Each can be disabled to verify that the model
+ * checker then finds a violation.
  */
 enum Rule {
   SEND_THE_SAME_BYTES_AGAIN,
@@ -16,7 +16,7 @@ enum Rule {
   TAKE_A_NEW_EPOCH_AT_EACH_START,
   WAIT_OUT_THE_OLD_LEASE,
   ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS,
-  /** By epoch alone: hashes are not modelled. */
+  /** The model checks only the epoch, because it has no hashes. */
   LINK_BY_HASH_AND_EPOCH,
   CHECK_THE_ROOT_AFTER_A_READ_HAS_COME,
   WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ,

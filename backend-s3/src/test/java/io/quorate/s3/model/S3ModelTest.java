@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The protocol holds in all that can happen within small scopes, and needs each of its rules. */
+/** Model-checks the protocol within small bounds, and verifies that each rule is necessary. */
 final class S3ModelTest {
   private static final int STATES_MAX = 30_000_000;
 
@@ -53,14 +53,17 @@ final class S3ModelTest {
         arguments("leases", two.with(Budget.READS, 1).leases(2, 4)),
         arguments("pushes", Scope.of(3, 2).pushing()),
         arguments(
-            "a restart without memory",
+            "restart with state loss",
             Scope.of(1, 2).with(Budget.CRASHES, 1).with(Budget.REPETITIONS, 1)),
         arguments(
-            "three epochs and the sweeper",
+            "three epochs with garbage collection",
             Scope.of(1, 3).with(Budget.SNAPSHOTS, 1).with(Budget.SWEPT, 1)));
   }
 
-  /** Too much to try all of it: three replicas, five epochs, and everything that may happen. */
+  /**
+   * Uses random walks, because three replicas, five epochs and all actions are too many to search
+   * exhaustively.
+   */
   @Tag("slow")
   @ParameterizedTest
   @EnumSource
@@ -91,7 +94,7 @@ final class S3ModelTest {
   private static void assertHolds(Scope scope) {
     Search.Result result = Search.through(scope, STATES_MAX);
     if (result.violation() != null) {
-      result = Search.forShortest(scope, STATES_MAX); // the same, to be read
+      result = Search.forShortest(scope, STATES_MAX); // find a readable counterexample
     }
     assertThat(result.violation()).as("%s", result).isNull();
     assertThat(result.whole()).as("%s", result).isTrue();
@@ -103,7 +106,7 @@ final class S3ModelTest {
     assertThat(result.violation().promise()).as("%s", result).isEqualTo(promiseOf(rule));
   }
 
-  /** Where leaving the rule out shows soon. */
+  /** Returns a small scope in which disabling the rule causes a violation. */
   private static Scope scopeFor(Rule rule) {
     Scope two = Scope.of(2, 2);
     return switch (rule) {
@@ -130,7 +133,7 @@ final class S3ModelTest {
     };
   }
 
-  /** What does not hold without the rule. */
+  /** Returns the invariant that is violated when the rule is disabled. */
   private static Promise promiseOf(Rule rule) {
     return switch (rule) {
       case SEAL_BEFORE_TAKING_OVER,

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a search covers.
+ * The bounds of a model-checking run.
  *
- * @param replicas how many there are
- * @param window how many slots a leader may have under way
- * @param epochs no later one begins
- * @param slots no later one is written
- * @param leaseTicks how long a lease lasts; 0: there are none
- * @param lastTick time ends here; it matters only for leases
+ * @param replicas the number of replicas
+ * @param window the maximum number of in-flight slots per leader
+ * @param epochs the highest epoch
+ * @param slots the highest slot
+ * @param leaseTicks the lease duration, or 0 to disable leases
+ * @param lastTick the maximum clock value, which matters only for leases
  * @param pushes whether leaders also push entries to followers
- * @param budgets how often things may happen; never if not listed
- * @param leftOut rules that are not kept
+ * @param budgets the maximum count of each action; unlisted actions never occur
+ * @param leftOut the disabled rules
  */
 record Scope(
     int replicas,
@@ -31,7 +31,7 @@ record Scope(
     Map<Budget, Integer> budgets,
     Set<Rule> leftOut) {
 
-  /** Two replicas, a window of two, and nothing but commands and take-overs. */
+  /** Returns a scope with two replicas, a window of two, and only commands and takeovers. */
   static Scope of(int commands, int epochs) {
     Map<Budget, Integer> budgets = new EnumMap<>(Budget.class);
     budgets.put(Budget.COMMANDS, commands);

@@ -8,22 +8,28 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tries every order of steps within a scope. */
+/** Explores every interleaving of transitions within a scope. */
 final class Search {
 
   /**
-   * What came of it.
+   * The result of a search.
    *
-   * @param states how many different ones were met
-   * @param violation the first one that was found; null if there is none
-   * @param steps how it came about
-   * @param whole whether nothing is left to try
+   * @param states the number of distinct states visited
+   * @param violation the first violation found, or null if there is none
+   * @param steps the steps that lead to the violation
+   * @param whole whether the state space was fully explored
    */
   record Result(int states, @Nullable Violation violation, List<String> steps, boolean whole) {
     @Override
     public String toString() {
-      String end = violation == null ? "nothing found" : violation.getMessage();
-      return String.join("\n", steps) + "\n" + end + ", " + states + " states, whole: " + whole;
+      String end = violation == null ? "no violation found" : violation.getMessage();
+      return String.join("\n", steps)
+          + "\n"
+          + end
+          + ", "
+          + states
+          + " states, exhaustive: "
+          + whole;
     }
   }
 
@@ -45,12 +51,14 @@ final class Search {
     this.shortestFirst = shortestFirst;
   }
 
-  /** Looks for the shortest way to a violation; remembers the way to each state. */
+  /** Searches breadth-first for the shortest counterexample, storing the path to each state. */
   static Result forShortest(Scope scope, int statesMax) {
     return new Search(statesMax, true).run(new State(scope));
   }
 
-  /** Looks at everything; needs memory for fingerprints, and little else. */
+  /**
+   * Searches depth-first without storing paths, so that memory is needed mainly for fingerprints.
+   */
   static Result through(Scope scope, int statesMax) {
     return new Search(statesMax, false).run(new State(scope));
   }

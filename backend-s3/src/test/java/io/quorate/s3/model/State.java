@@ -5,8 +5,8 @@ package io.quorate.s3.model;
 import java.util.Arrays;
 
 /**
- * One moment: the bucket, what is on its way to it, and the replicas. Steps change a copy; what a
- * copy does not change it shares.
+ * A model state: the bucket, the in-flight requests and the replicas. Transitions modify a copy,
+ * which shares the unchanged parts.
  */
 final class State {
   static final int ABSENT = 0;
@@ -22,7 +22,7 @@ final class State {
   private int versions = 1;
   private int[] spent = new int[Budget.values().length];
 
-  /** The first replica has founded the group, and leads it. */
+  /** Creates the initial state, in which the first replica leads a new group. */
   State(Scope scope) {
     this.scope = scope;
     this.objects = new byte[(scope.epochs() + 1) * (scope.slots() + 1)];
@@ -53,7 +53,7 @@ final class State {
     return replicas[node];
   }
 
-  /** The same, to be changed. */
+  /** Returns the replica for modification, copying it first. */
   Replica change(int node) {
     replicas[node] = replicas[node].copy();
     return replicas[node];
@@ -63,7 +63,7 @@ final class State {
     return log;
   }
 
-  /** The same, to be changed. */
+  /** Returns the log for modification, copying it first. */
   CommittedLog changeLog() {
     log = log.copy();
     return log;
@@ -73,13 +73,13 @@ final class State {
     return spent[budget.ordinal()] < scope.budget(budget);
   }
 
-  /** Lets it happen once more, and says how often it has. */
+  /** Counts one occurrence of the action and returns the new count. */
   int spend(Budget budget) {
     spent = spent.clone();
     return ++spent[budget.ordinal()];
   }
 
-  /** What a root that replaces the present one is told by: its nonce, which makes its ETag. */
+  /** Returns the version for a new root. It models the nonce that makes each ETag unique. */
   int nextVersion() {
     versions++;
     return scope.keeps(Rule.GIVE_EACH_ROOT_A_NEW_NONCE) ? versions : root.version + 1;
@@ -89,7 +89,7 @@ final class State {
     requests = requests.plus(request);
   }
 
-  /** An entry's command, {@link #SEAL}, or {@link #ABSENT}. */
+  /** Returns the command in a slot, {@link #SEAL} or {@link #ABSENT}. */
   int object(int epoch, int slot) {
     return objects[at(epoch, slot)];
   }
@@ -108,7 +108,10 @@ final class State {
     return epoch * (scope.slots() + 1) + slot;
   }
 
-  /** The commit rule: an entry counts once all before it do, along the root's segments. */
+  /**
+   * Applies the commit rule: a stored entry in one of the root's segments is committed once all
+   * earlier entries are.
+   */
   void commit() {
     for (int slot = log.last() + 1; slot <= scope.slots(); slot++) {
       int epoch = root.epochOf(slot);

@@ -2,13 +2,13 @@
 
 package io.quorate.s3.model;
 
-/** Takes what may happen next. */
+/** Receives the successors of a model state. */
 interface Steps {
 
   /**
-   * One possibility.
+   * Adds one successor state.
    *
-   * @param what a format for {@code details}; used only if somebody wants to read it
+   * @param what a format string for {@code details}, evaluated only when a trace is needed
    */
   void add(State next, String what, Object... details);
 }

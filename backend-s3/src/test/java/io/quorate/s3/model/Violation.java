@@ -2,23 +2,23 @@
 
 package io.quorate.s3.model;
 
-/** Something happened that the protocol promises never to let happen. */
+/** Thrown when the model violates a safety invariant. */
 final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** What was promised. */
+  /** The safety invariants of the protocol. */
   enum Promise {
-    /** What was acknowledged is in the log, at its slot. */
+    /** Every acknowledged command is in the log at its acknowledged slot. */
     ACKNOWLEDGED_IS_LOGGED,
-    /** What was reported as not committed is not in the log. */
+    /** A command reported as not committed is never in the log. */
     NOT_COMMITTED_IS_NOT_LOGGED,
     /** An epoch begins where the committed log ends. */
     EPOCH_BEGINS_AT_THE_END,
     /** Replicas apply the committed log, and nothing else. */
     APPLIED_IS_LOGGED,
-    /** A linearizable read includes all that anybody was told before it was asked for. */
+    /** A linearizable read sees every write that a client observed before the read started. */
     READS_ARE_FRESH,
-    /** A leader finds its own entries or seals in its slots. */
+    /** A leader's slots contain only its own entries, or seals. */
     SLOTS_HAVE_ONE_WRITER
   }
 

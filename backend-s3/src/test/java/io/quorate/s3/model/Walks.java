@@ -6,21 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Tries orders of steps by chance, for scopes that are too large to try all. */
+/** Explores random interleavings in scopes that are too large to search exhaustively. */
 final class Walks {
 
   /**
-   * What the walks came to, so that one knows whether they met anything.
+   * Coverage totals, which show whether the walks reached interesting states.
    *
-   * @param epochs sum of the last epochs
-   * @param truncated how many ended with a snapshot in the root
-   * @param shown sum of the last slots that anybody was told of
+   * @param epochs the sum of the final epochs
+   * @param truncated the number of walks that ended with a published snapshot
+   * @param shown the sum of the highest slots that clients observed
    */
   record Sum(int walks, int epochs, int truncated, int shown) {}
 
   private Walks() {}
 
-  /** A violation is thrown with the steps that led to it. */
+  /** Runs the walks. A violation fails the test with the steps that led to it. */
   static Sum run(Scope scope, long seed, int walks, int stepsMax) {
     Random random = new Random(seed);
     int epochs = 0;

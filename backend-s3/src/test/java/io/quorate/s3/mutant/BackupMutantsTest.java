@@ -11,7 +11,10 @@ import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** The tests notice a cleanup that assumes an unanswered request was not executed. */
+/**
+ * Verifies that the tests detect cleanup code that assumes a request without a response was not
+ * executed.
+ */
 @Tag("full")
 final class BackupMutantsTest implements MutantSuite {
   private static final String SENT = "referenced = true;";

@@ -6,10 +6,7 @@ import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 
-/**
- * Rules without which the protocol is wrong, by their names in {@code docs/protocol/s3.md}; each is
- * broken by itself.
- */
+/** Mutants that each break one rule of {@code docs/protocol/s3.md}. */
 final class S3Mutants {
   private static final String PROTOCOL = "io.quorate.s3.protocol.";
   private static final String CLAIM = PROTOCOL + "claim.Claim";
@@ -22,48 +19,50 @@ final class S3Mutants {
 
   private S3Mutants() {}
 
-  /** The clock is read first, and then taken for the time of whatever has arrived meanwhile. */
+  /** Reads the clock before polling the queues, so that new inputs get a stale timestamp. */
   static SourceMutant clockBeforeQueues() {
-    return SourceMutant.named("read the clock before looking at the queues")
+    return SourceMutant.named("read the clock before polling the queues")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
 
-  /** Consensus time goes wherever the leader's wall clock is set. */
+  /** Makes consensus time follow jumps of the leader's wall clock. */
   static SourceMutant wallClockBelieved() {
-    return SourceMutant.named("believe a wall clock that jumps")
+    return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
             "Now steady = new GroupTime(read).at(read, ");
   }
 
-  /** What would stop the replica for good is believed when it is said for the first time. */
+  /** Halts on the first fatal response instead of confirming it. */
   static SourceMutant nothingDoubted() {
-    return SourceMutant.named("believe a root to be gone at once (rule: Doubt what would halt you)")
+    return SourceMutant.named(
+            "halt as soon as the root appears missing (rule: Doubt what would halt you)")
         .replace(
             PROTOCOL + "store.Doubt",
             "return times > 1 && sentNanos - firstNanos >= PATIENCE_NANOS;",
             "return true;");
   }
 
-  /** A newcomer counts the silence of a leader that it cannot have heard. */
+  /** Makes a new member start its failure timeout before it has discovered the leader. */
   static SourceMutant strangersSuspected() {
-    return SourceMutant.named("suspect an unheard leader (rule: Hear the leader before missing it)")
+    return SourceMutant.named(
+            "suspect the leader before discovering it (rule: Hear the leader before missing it)")
         .replace(
             PROTOCOL + "LeaderContact",
             "long listensSince = Math.max(heardNanos, registry.settledNanos());",
             "long listensSince = heardNanos;");
   }
 
-  /** A candidate looks for the end of the log, but does not close it. */
+  /** Makes a candidate take over without sealing the log. */
   static SourceMutant noSeal() {
     return RuleMutants.without(Rule.SEAL);
   }
 
-  /** Seals are deleted with the slots before them. */
+  /** Deletes an epoch's seal together with its entries. */
   static SourceMutant sealsDeleted() {
     return SourceMutant.named("delete seals (rule: Keep the seal that ends an epoch)")
         .replace(
@@ -77,7 +76,7 @@ final class S3Mutants {
             """);
   }
 
-  /** Slots are deleted before the watermark in the root is above them. */
+  /** Deletes slots before the root's watermark has advanced past them. */
   static SourceMutant deletedBeforeWatermark() {
     return SourceMutant.named("delete before watermark (rule: Raise the watermark before deleting)")
         .replace(
@@ -95,7 +94,7 @@ final class S3Mutants {
             """);
   }
 
-  /** The root is replaced on an ETag that was read after the scan. */
+  /** Replaces the root using an ETag that was read after the log was scanned. */
   static SourceMutant freshEtag() {
     return SourceMutant.named(
             "take over with a fresh ETag (rule: Replace the root that you read first)")
@@ -122,20 +121,20 @@ final class S3Mutants {
             "new Replacement(store, view.known(), String.valueOf(view.etag()), next, this);");
   }
 
-  /** A slot is acknowledged when it is durable, whatever became of those before it. */
+  /** Acknowledges a durable slot without waiting for earlier slots. */
   static SourceMutant anyDurableSlot() {
     return RuleMutants.without(Rule.NO_GAPS);
   }
 
-  /** 412 is taken to say that somebody else's bytes are there. */
+  /** Treats a 412 response as proof that another writer owns the slot. */
   static SourceMutant failure412() {
     return RuleMutants.without(Rule.READ_BACK);
   }
 
-  /** A seal is a verdict, without a root that was read after it. */
+  /** Treats a seal as the end of the epoch without reading the root afterwards. */
   static SourceMutant sealIsVerdict() {
     return SourceMutant.named(
-            "seal as verdict without the root (rule: Ask the root about seals and gaps)")
+            "trust a seal without reading the root (rule: Ask the root about seals and gaps)")
         .replace(
             EPOCH_END,
             "    confirming = true;\n",
@@ -147,7 +146,7 @@ final class S3Mutants {
             """);
   }
 
-  /** The leader serves linearizable reads without asking the root. */
+  /** Serves linearizable reads on the leader without reading the root. */
   static SourceMutant readWithoutRoot() {
     return SourceMutant.named(
             "serve a read without the root (rule: Check the root after a read has come)")
@@ -157,7 +156,10 @@ final class S3Mutants {
             "case ReadConsistency.Linearizable linearizable -> true;");
   }
 
-  /** The leader's reads do not wait for what was sent, though followers show it. */
+  /**
+   * Serves leader reads without waiting for in-flight entries that followers may already have
+   * exposed.
+   */
   static SourceMutant noBarrier() {
     return SourceMutant.named(
             "read without the barrier (rule: Wait for what was sent before a read)")
@@ -167,21 +169,24 @@ final class S3Mutants {
             "return sent && false ? sentSlot.getAsLong() :");
   }
 
-  /** A bounded read is served at the commit point, however long a slot has been on its way. */
+  /**
+   * Serves bounded-staleness reads at the commit slot, however long a later slot has been in
+   * flight.
+   */
   static SourceMutant boundedWithoutBarrier() {
     return SourceMutant.named(
             "serve bounded reads without the barrier (rule: Wait for what was sent before a read)")
         .replace(READS, "|| isOlderThanBound(consistency, now));", ");");
   }
 
-  /** A successor does not wait for the lease before it. */
+  /** Makes a new leader skip the wait for the previous leader's lease. */
   static SourceMutant noLeaseWait() {
     return SourceMutant.named("skip the lease wait (rule: Wait out the old lease)")
         .replace(
             LEADERSHIP, "long wait = site.config().leaseWaitNanos(leaseMillis);", "long wait = 0;");
   }
 
-  /** The lease is renewed from when the answer came, not from when the slot first left. */
+  /** Starts the lease when the response arrives instead of when the write was first sent. */
   static SourceMutant leaseFromRetry() {
     return SourceMutant.named(
             "renew a lease from a retry (rule: Count a lease from the first sending)")
@@ -191,18 +196,18 @@ final class S3Mutants {
             "leader.onStored(oldest.slot, now.monotonicNanos(), now, out);");
   }
 
-  /** What is under the next key is the next entry. */
+  /** Accepts the entry in the next slot without checking its epoch and parent hash. */
   static SourceMutant pullBelowEpoch() {
-    return SourceMutant.named("pull below the last epoch (rule: Link by hash and epoch)")
+    return SourceMutant.named("accept an entry from an older epoch (rule: Link by hash and epoch)")
         .replace(
             PROTOCOL + "log.LogMark",
             "&& entry.epoch() >= epoch && entry.parentHash().equals(hash)",
             "");
   }
 
-  /** An attempt that is repeated carries other bytes. */
+  /** Retries a write with different content. */
   static SourceMutant otherBytes() {
-    return SourceMutant.named("reuse a slot with other bytes (rule: Send the same bytes again)")
+    return SourceMutant.named("retry with different content (rule: Send the same bytes again)")
         .replace(
             PIPELINE,
             "new ObjectRequest.Create(slot.key, slot.bytes),",
@@ -237,14 +242,14 @@ final class S3Mutants {
             """);
   }
 
-  /** Replacements of the root carry no nonce. */
+  /** Updates the root without a fresh nonce. */
   static SourceMutant noNonce() {
     return SourceMutant.named("no nonce (rule: Give each root a new nonce)")
         .replace(CLAIM, "            site.draw(),\n", "            new java.util.UUID(0, 0),\n")
         .replace(PUBLISHER, "site.draw()", "new java.util.UUID(0, 0)");
   }
 
-  /** A process that restarts goes on in the epoch that its node owned before. */
+  /** Makes a restarted process resume its node's previous epoch. */
   static SourceMutant oldEpoch() {
     return SourceMutant.named("restart into the old epoch (rule: Take a new epoch at each start)")
         .replace(
@@ -270,10 +275,10 @@ final class S3Mutants {
         .replace(LEADERSHIP, "            && log.head().slot() + 1 == root.open().start(),", ",");
   }
 
-  /** A snapshot that a leader published before its death passes for a sign of life. */
+  /** Treats a snapshot published before the leader crashed as evidence that it is alive. */
   static SourceMutant rootTakenForLife() {
     return SourceMutant.named(
-            "trust who wrote the root (rule: Take over only from a silent leader)")
+            "treat a new root as a heartbeat (rule: Take over only from a silent leader)")
         .replace(
             FOLLOWING,
             "if (root.epoch() > state.epoch()) {",

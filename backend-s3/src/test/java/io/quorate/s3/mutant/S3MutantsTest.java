@@ -21,11 +21,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Each rule of the protocol is missed by somebody. */
+/** Verifies that some test fails whenever a protocol rule is broken. */
 @Tag("full")
 final class S3MutantsTest implements MutantSuite {
 
-  /** A group drawn from the seed under faults drawn from the seed. */
+  /** Runs a simulation whose configuration and faults are derived from the seed. */
   static final class Swarm implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(S3Worlds.swarm()).time(Duration.ofSeconds(6));

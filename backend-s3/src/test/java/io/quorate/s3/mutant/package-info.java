@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Broken copies of the core, and proof that the simulator notices each of them. */
+/** Mutation tests, which verify that the simulator detects deliberate protocol bugs. */
 @NullMarked
 package io.quorate.s3.mutant;
 

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A store that breaks one promise, as stores that are sold do; all others it keeps. */
+/** An object store with one selectable defect, modeled on defects of real stores. */
 final class BadStore implements ObjectStore {
-  /** The promise that it breaks. */
+  /** The defect to simulate. */
   enum Flaw {
     NONE,
     CREATE_IS_CHECK_THEN_ACT,
@@ -35,7 +35,9 @@ final class BadStore implements ObjectStore {
     LISTS_ARE_EMPTY,
     DELETIONS_ARE_FORBIDDEN,
     SOME_ANSWERS_ARE_UNCLEAR,
-    /** R2 and GCS want a second between two writes of a key; so many milliseconds here. */
+    /**
+     * Limits the write rate per key. R2 and GCS allow one write per second; this store allows ten.
+     */
     A_KEY_IS_WRITTEN_NOW_AND_THEN
   }
 
@@ -47,7 +49,7 @@ final class BadStore implements ObjectStore {
   private final ConcurrentHashMap<String, Long> writtenNanos = new ConcurrentHashMap<>();
   private final AtomicInteger requests = new AtomicInteger();
 
-  /** Conditional writes that were checked and not yet executed, and what to do to execute them. */
+  /** Conditional writes that have passed their check but have not been executed yet. */
   private final List<Runnable> checked = new ArrayList<>();
 
   BadStore(Flaw flaw) {
@@ -69,7 +71,7 @@ final class BadStore implements ObjectStore {
         || request instanceof ObjectRequest.Replace && flaw == Flaw.REPLACE_IS_CHECK_THEN_ACT;
   }
 
-  /** Every other write overlaps the next one: both see the same object before them. */
+  /** Overlaps writes in pairs, so that both check their condition against the same old object. */
   private void checkThenAct(ObjectRequest request, Listener listener) {
     ObjectResult there = call(new ObjectRequest.Get(request.key(), null));
     boolean holds =
@@ -99,7 +101,10 @@ final class BadStore implements ObjectStore {
     }
   }
 
-  /** One at a time such a store is right, as those that are sold are. */
+  /**
+   * Limits the defect to the probe's races, because real stores handle sequential requests
+   * correctly.
+   */
   private static boolean isRaced(ObjectRequest request) {
     return request.key().contains("race");
   }
@@ -170,7 +175,7 @@ final class BadStore implements ObjectStore {
     return false;
   }
 
-  /** Now and then a read is answered as the one before it. */
+  /** Simulates a stale read by returning the result of the previous read of the key. */
   private ObjectResult stale(ObjectRequest request, boolean absenceOnly) {
     ObjectResult result = call(request);
     if (!(request instanceof ObjectRequest.Get)) {
@@ -181,7 +186,7 @@ final class BadStore implements ObjectStore {
     return told ? before : result;
   }
 
-  /** A read beside a write has the first half of one object and the second of the other. */
+  /** Simulates a torn read that mixes the old and new contents of an object. */
   private ObjectResult torn(ObjectRequest request) {
     if (request instanceof ObjectRequest.Put put && isRaced(request)) {
       ObjectResult before = call(new ObjectRequest.Get(put.key(), null));
@@ -226,7 +231,7 @@ final class BadStore implements ObjectStore {
     };
   }
 
-  /** Keys that are there. */
+  /** Returns the keys of all stored objects. */
   List<String> keys() {
     ObjectResult.Listed listed = (ObjectResult.Listed) call(new ObjectRequest.List("", null));
     return listed.items().stream().map(ObjectResult.Item::key).toList();

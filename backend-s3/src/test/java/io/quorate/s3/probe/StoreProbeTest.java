@@ -78,7 +78,7 @@ final class StoreProbeTest {
         .endsWith("Use a store whose conditional writes are atomic");
   }
 
-  /** They answer every single question rightly: only the race tells. */
+  /** These stores handle sequential requests correctly, so only a race exposes them. */
   @ParameterizedTest
   @EnumSource(names = {"CREATE_IS_CHECK_THEN_ACT", "REPLACE_IS_CHECK_THEN_ACT"})
   void aStoreThatChecksAndThenActsIsFoundByRacingOnly(Flaw flaw) {

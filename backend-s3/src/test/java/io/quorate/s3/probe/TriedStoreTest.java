@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a store is probed, and what a start says of it. */
+/** Tests when a store is probed and which errors are reported at startup. */
 @Timeout(60)
 final class TriedStoreTest {
   private static final String ROOT = "orders/root";
@@ -23,7 +23,7 @@ final class TriedStoreTest {
   private static final ProbeOptions SHORT =
       new ProbeOptions(4, 10, Duration.ofSeconds(9), Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  /** Answers nothing until it is given a store. */
+  /** A store that is unresponsive until the test replaces its delegate. */
   private static final class Late implements ObjectStore {
     private volatile BadStore store = new BadStore(Flaw.NOTHING_IS_ANSWERED);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The slots of a leader on their way to the bucket. */
+/** Tests how the leader writes entries to the bucket. */
 class AppendTest {
   private final Bench bench = new Bench(A);
 
@@ -139,9 +139,9 @@ class AppendTest {
           assertThat(answer.fromSlot()).isEqualTo(3);
           assertThat(answer.why().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
         });
-    // Slot 4 was stored, beyond the end: an orphan.
+    // Slot 4 was stored after the seal, so it is an orphan.
     assertThat(bench.object(1, 4)).isInstanceOf(StoredObject.Data.class);
-    // Nobody has taken over: after a while this replica does, with a new epoch.
+    // No other replica takes over, so this one eventually starts a new epoch.
     bench.run(Duration.ofSeconds(2));
     assertThat(leader.leads()).isTrue();
     assertThat(bench.root().epoch()).isEqualTo(2);
@@ -192,7 +192,7 @@ class AppendTest {
         .isEqualTo(((ObjectRequest.Create) first.request()).bytes());
     leader.carryOut(second);
     assertThat(leader.committed()).isEqualTo(slot);
-    leader.carryOut(first); // 412, of its own twin
+    leader.carryOut(first); // gets 412, because the hedged request won
     leader.settle();
     assertThat(leader.committed()).isEqualTo(slot);
     assertThat(leader.leads()).isTrue();
@@ -215,7 +215,10 @@ class AppendTest {
     assertThat(leader.committed()).isEqualTo(slot);
   }
 
-  /** It does so with all replicas; but a gateway without a store says the same, for ever. */
+  /**
+   * Throttling usually affects all replicas, so the leader stays. The wait is limited because a
+   * gateway that has lost its store also returns 503.
+   */
   @Test
   void aLeaderThatIsAskedForLessLoadStaysForAMinute() {
     Bench two = new Bench(A, B);
@@ -249,7 +252,7 @@ class AppendTest {
     assertThat(leader.core.status().roleReason()).contains("the store");
     leader.out.sent.clear();
     leader.wait(Duration.ofSeconds(2));
-    assertThat(leader.out.sent).isEmpty(); // others may fare better
+    assertThat(leader.out.sent).isEmpty(); // lets another replica take over
     leader.carryOut(create);
     leader.settle();
     leader.held = false;

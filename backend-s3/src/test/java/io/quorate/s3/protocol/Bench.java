@@ -36,8 +36,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cores over one bucket, by hand: a request stays where it is until the test executes it, answers
- * it, or loses one of the two; a message until the test delivers it.
+ * Runs protocol cores on one in-memory bucket under manual control. The test decides when each
+ * request is executed, completed or lost, and when each message is delivered.
  */
 final class Bench {
   static final GroupId GROUP = GroupId.of("bench");
@@ -45,13 +45,13 @@ final class Bench {
   static final NodeId B = NodeId.of("b");
   static final NodeId C = NodeId.of("c");
 
-  /** As fast as can be, so that tests need not mind the pace. */
+  /** Disables linger and rate limiting, so that tests can ignore pacing. */
   static final S3Config CONFIG =
       S3Config.defaults()
           .with(
               new S3Config.Append(4, 1 << 20, 1 << 20, 10_000, Duration.ZERO, Duration.ZERO, 0, 1));
 
-  /** Commands that nobody decodes. */
+  /** A batch with opaque content. */
   record Batch(int sizeBytes) implements Proposal {
     @Override
     public int count() {
@@ -77,12 +77,14 @@ final class Bench {
   final List<NodeId> members;
   final ObjectKeys keys;
 
-  /** Of those that register; the others are like an earlier release. */
+  /**
+   * Addresses of the replicas that register themselves. The others behave like an earlier release.
+   */
   final Map<NodeId, String> addresses = new LinkedHashMap<>();
 
   final Map<NodeId, Member> running = new LinkedHashMap<>();
 
-  /** Each request of this number is answered by nobody; 0: all are answered. */
+  /** Drops the response to every nth request, or none if 0. */
   int unansweredEvery;
 
   private int requests;
@@ -103,12 +105,12 @@ final class Bench {
     return new Now(nanos, 1_700_000_000_000_000_000L + nanos);
   }
 
-  /** Lets time pass for nobody in particular. */
+  /** Advances the clock without firing any timers. */
   void advance(Duration duration) {
     nanos += duration.toNanos();
   }
 
-  /** Starts a process of a node with an empty disk. */
+  /** Starts a replica with an empty disk. */
   Member start(NodeId node) {
     return start(node, DurableState.empty());
   }
@@ -148,7 +150,7 @@ final class Bench {
     }
   }
 
-  /** Somebody seals a slot. */
+  /** Seals a slot on behalf of an unknown replica. */
   void seal(long epoch, long slot) {
     bucket.execute(
         new ObjectRequest.Create(
@@ -158,7 +160,7 @@ final class Bench {
                 .bytes(root().group())));
   }
 
-  /** Everybody's requests are executed and answered, and messages delivered, while time passes. */
+  /** Advances time while executing all requests and delivering all messages. */
   void run(Duration duration) {
     long until = nanos + duration.toNanos();
     while (nanos < until) {
@@ -177,7 +179,7 @@ final class Bench {
     settle();
   }
 
-  /** Executes, answers and delivers all there is, without time passing. */
+  /** Processes all pending requests and messages without advancing time. */
   void settle() {
     boolean more = true;
     while (more) {
@@ -189,7 +191,7 @@ final class Bench {
     }
   }
 
-  /** Delivers what was sent. */
+  /** Delivers the pending messages and returns true if any was delivered. */
   boolean deliver() {
     boolean any = false;
     for (Member member : List.copyOf(running.values())) {
@@ -206,19 +208,19 @@ final class Bench {
     return any;
   }
 
-  /** One process. */
+  /** A running replica. */
   final class Member {
     final NodeId id;
     final S3Replica core;
     final RecordingEffects out = RecordingEffects.logInStore();
 
-    /** Messages from and to it are lost. */
+    /** Whether messages to and from this replica are dropped. */
     boolean cut;
 
-    /** Its requests wait for the test. */
+    /** Whether this replica's store requests are held until the test executes them. */
     boolean held;
 
-    /** Its state machine does not move. */
+    /** Whether the state machine is paused. */
     boolean lazy;
 
     private long applied;
@@ -240,7 +242,7 @@ final class Bench {
       }
     }
 
-    /** The state machine catches up. */
+    /** Resumes the state machine and applies all committed entries. */
     void apply() {
       lazy = false;
       step(Event.Tick.INSTANCE);
@@ -258,7 +260,7 @@ final class Bench {
       return core.status().commitSlot();
     }
 
-    /** Submits a batch; its slot, or −1 if it was rejected. */
+    /** Submits a batch and returns its slot, or -1 if it was rejected. */
     long submit() {
       int before = out.proposed.size();
       step(new Event.Submitted(new Batch(16)));
@@ -275,7 +277,7 @@ final class Bench {
       step(new Event.Admin(requestId, new AdminCommand.TransferLeadership(target)));
     }
 
-    /** Time passes for this one alone: ticks only. */
+    /** Advances time and fires only this replica's timers. */
     void wait(Duration duration) {
       long until = nanos + duration.toNanos();
       while (core.deadlineNanos() <= until) {
@@ -301,7 +303,7 @@ final class Bench {
           .anyMatch(a -> kind.isInstance(a.request()) && a.request().key().contains(part));
     }
 
-    /** The request is executed and answered. */
+    /** Executes a request and delivers the response. */
     ObjectResult carryOut(RecordingEffects.Asked asked) {
       ObjectResult result = bucket.execute(asked.request());
       answer(asked, result);
@@ -312,13 +314,13 @@ final class Bench {
       step(new Event.ObjectDone(asked.id(), result));
     }
 
-    /** The request is executed, its answer lost. */
+    /** Executes a request but reports a timeout. */
     void loseAnswer(RecordingEffects.Asked asked) {
       bucket.execute(asked.request());
       answer(asked, new ObjectResult.Unclear("timeout"));
     }
 
-    /** All its requests are carried out, until there are none. */
+    /** Executes this replica's requests until none are pending. */
     void settle() {
       while (!out.asked.isEmpty()) {
         carryOut(out.asked.removeFirst());
@@ -342,7 +344,7 @@ final class Bench {
     }
   }
 
-  /** The end of a slot's key. */
+  /** Returns the suffix of a slot's key. */
   static String slot(long epoch, long slot) {
     return String.format("%016x/%016x", epoch, slot);
   }

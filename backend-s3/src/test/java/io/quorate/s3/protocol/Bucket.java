@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** Objects in a map. ETags are made of the content, as real stores do: equal bytes, equal ETags. */
+/** An in-memory bucket. As in real stores, equal contents have equal ETags. */
 final class Bucket {
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
   final List<ObjectRequest> executed = new ArrayList<>();
 
-  /** Executes a request at this instant. */
+  /** Executes a request immediately. */
   ObjectResult execute(ObjectRequest request) {
     executed.add(request);
     byte[] present = objects.get(request.key());
@@ -48,7 +48,7 @@ final class Bucket {
         List<ObjectResult.Item> items = new ArrayList<>();
         objects.forEach((key, bytes) -> {
           if (key.startsWith(list.key())) {
-            items.add(0, new ObjectResult.Item(key, bytes.length)); // not in order of the keys
+            items.add(0, new ObjectResult.Item(key, bytes.length)); // reverse key order
           }
         });
         yield new ObjectResult.Listed(items, null);
@@ -70,7 +70,7 @@ final class Bucket {
   byte[] get(String key) {
     byte[] bytes = objects.get(key);
     if (bytes == null) {
-      throw new AssertionError("nothing under " + key + ", there are " + objects.keySet());
+      throw new AssertionError("no object " + key + "; existing keys: " + objects.keySet());
     }
     return bytes;
   }

@@ -21,7 +21,7 @@ import io.quorate.sim.contract.RecordingEffects;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** How epochs begin and end. */
+/** Tests group creation, takeover and leadership transfer. */
 class ClaimTest {
   private final Bench bench = new Bench(A, B, C);
 
@@ -32,7 +32,7 @@ class ClaimTest {
             .count();
   }
 
-  /** A leads, B and C follow. */
+  /** Starts a group with leader A and followers B and C, and returns A. */
   private Member led() {
     Member a = bench.start(A);
     bench.settle();
@@ -97,7 +97,7 @@ class ClaimTest {
     assertThat(second.leads()).isTrue();
     assertThat(alone.root().epoch()).isEqualTo(2);
     assertThat(alone.root().open().start()).isEqualTo(2);
-    // What the old process still has under way lands on a seal.
+    // The seal fences off the old process's in-flight write.
     assertThat(alone.bucket.execute(late.request()))
         .isInstanceOf(ObjectResult.PreconditionFailed.class);
     assertThat(alone.object(1, 2)).isInstanceOf(StoredObject.Seal.class);
@@ -120,7 +120,7 @@ class ClaimTest {
   @Test
   void aLeaderThatAnotherMemberHearsIsLeftAlone() {
     Member a = led();
-    // B hears nobody but C: A's words to B are lost.
+    // Drop messages from A to B, so that B receives messages only from C.
     for (int i = 0; i < 100; i++) {
       a.out.sent.removeIf(m -> m.to().equals(B));
       bench.run(Duration.ofMillis(100));
@@ -130,7 +130,10 @@ class ClaimTest {
     assertThat(a.leads()).isTrue();
   }
 
-  /** What is heard first after a long sleep is the own clock: the leader is asked, and answers. */
+  /**
+   * After a long pause, the failure timeout fires before any message arrives. The leader must get a
+   * chance to respond.
+   */
   @Test
   void aReplicaThatSleptHearsTheLeaderBeforeItReadsTheBucket() {
     led();
@@ -150,7 +153,7 @@ class ClaimTest {
     bench.running.remove(A);
     Member c = member(C);
     bench.run(Duration.ofSeconds(1));
-    // B is told again and again that C hears the leader; it must not tell that on as its own.
+    // C reports contact with the leader. B must not relay that report as its own contact.
     Member b = member(B);
     bench.advance(Duration.ofSeconds(1));
     b.step(new Event.Received(C, new S3Message.Pong(1, true)));
@@ -188,7 +191,7 @@ class ClaimTest {
         b.carryOut(b.out.asked.removeFirst());
       }
     }
-    // The leader of before replaces the root while the candidate was scanning.
+    // The old leader updates the root during the candidate's scan.
     byte[] moved = bench.root().withLease(new java.util.UUID(7, 7), 0).bytes();
     bench.bucket.put(bench.keys.root(), moved);
     ObjectResult result = b.carryOut(b.take(ObjectRequest.Replace.class, "root"));
@@ -265,8 +268,8 @@ class ClaimTest {
 
   @Test
   void aSealIsNoVerdictWithoutTheRoot() {
-    // B took over with slot 2 in the log, truncated and deleted it; a late seal of the
-    // volley was created there since.
+    // B takes over with slot 2 committed, then truncates it. A delayed seal is later created in the
+    // deleted slot.
     Member a = led();
     a.held = true;
     a.submit();
@@ -301,7 +304,7 @@ class ClaimTest {
     a.settle(); // finds a seal, then the root
     assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 3);
     assertThat(a.out.commits.getLast()).isGreaterThanOrEqualTo(2);
-    // The role changes only when the callers of committed slots have their answers.
+    // The role changes only after the results of committed slots have been delivered.
     assertThat(a.out.roles).hasSize(roles);
     assertThat(a.phase()).isEqualTo("RESOLVING");
     a.apply();
@@ -343,7 +346,7 @@ class ClaimTest {
     assertThat(a.out.admins).containsEntry(7L, "done");
     assertThat(a.out.notCommitted).isEmpty();
     assertThat(bench.root().endOf(1).end()).isEqualTo(3);
-    // One seal, and no volley.
+    // A transfer writes only one seal.
     assertThat(bench.bucket.keys()).noneMatch(k -> k.endsWith(slot(1, 4)));
   }
 

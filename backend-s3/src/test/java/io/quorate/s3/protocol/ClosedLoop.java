@@ -17,18 +17,20 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * Callers who each wait for an answer before they call again, a leader, and a store with the
- * latencies of our S3 model, in virtual time: what the protocol makes of them on a machine that is
- * never busy with anything else.
+ * Simulates closed-loop clients, a leader and a store with modeled S3 latencies in virtual time. It
+ * measures the protocol's throughput on an otherwise idle machine.
  */
 final class ClosedLoop {
   private static final long MS = 1_000_000;
   private static final int GROUPS = 64;
 
-  /** The mean of a single minute is off by 2 %, and a burst of PUTs would count in it. */
+  /**
+   * The measurement period. Over one minute, the mean varies by 2% and the initial PUT burst skews
+   * it.
+   */
   private static final Duration LENGTH = Duration.ofMinutes(20);
 
-  /** Calls that wait for a batch: so many, since then on average. */
+  /** A batch of {@code count} commands. */
   private record Calls(int count) implements Proposal {
     @Override
     public int sizeBytes() {
@@ -45,7 +47,7 @@ final class ClosedLoop {
 
   private record Due(long atNanos, long order, Runnable what) {}
 
-  /** What came of it, each second. */
+  /** The measured commands and PUTs per second. */
   record Pace(double commands, double puts) {
     double latencyMs(int callers) {
       return 1_000 * callers / commands;
@@ -69,7 +71,7 @@ final class ClosedLoop {
   private long answered;
   private long puts;
 
-  /** A group of one, for which each command costs so much of a processor. */
+  /** Creates a single-node group in which each command takes the given CPU time. */
   ClosedLoop(S3Config config, Duration eachCommand) {
     this.bench = new Bench(config, Bench.A);
     this.leader = bench.start(Bench.A);
@@ -80,7 +82,7 @@ final class ClosedLoop {
     applied = 1;
   }
 
-  /** Lets so many call for a while, after ten seconds that do not count. */
+  /** Measures throughput with the given number of callers, after a 10 s warm-up. */
   Pace run(int callers) {
     waiting = callers;
     turn();
@@ -118,7 +120,10 @@ final class ClosedLoop {
     due.add(new Due(atNanos, order++, what));
   }
 
-  /** As the runtime does it: what gathered is proposed, then what is due is done. */
+  /**
+   * Mirrors one iteration of the runtime's event loop: proposes waiting commands, then fires
+   * timers.
+   */
   private void turn() {
     leader.core.gathered(waiting);
     while (waiting > 0 && !leader.core.saturated(false, bench.now())) {
@@ -133,7 +138,7 @@ final class ClosedLoop {
       RecordingEffects.Asked asked = leader.out.asked.removeFirst();
       boolean reads = asked.request() instanceof ObjectRequest.Get;
       puts += reads ? 0 : 1;
-      // Median 30 ms and 99th percentile 160 ms, 20 and 120 for reads, and 7 ms of work.
+      // Writes have p50 30 ms and p99 160 ms, reads 20 ms and 120 ms. Processing adds 7 ms.
       double sigma = Math.log(reads ? 6 : 160 / 30.0) / 2.326;
       double ms = 7 + (reads ? 20 : 30) * Math.exp(sigma * random.nextGaussian());
       at(nowNanos() + (long) (ms * MS), () -> leader.carryOut(asked));
@@ -144,7 +149,7 @@ final class ClosedLoop {
     }
   }
 
-  /** Applies a batch; its callers call again as they hear of it. */
+  /** Applies a batch. Each caller submits again as soon as it gets its result. */
   private void answer(long slot, int count) {
     long begun = Math.max(nowNanos(), freeNanos);
     freeNanos = begun + count * eachNanos;
@@ -155,7 +160,7 @@ final class ClosedLoop {
       back = i == GROUPS ? left : Math.min(left, back);
       left -= back;
       int returning = back;
-      // Half a millisecond on the way there and back, and as much work as to apply it.
+      // Add a round trip of 0.5 ms and the time to process the result.
       at(
           begun + (count - left) * eachNanos * 3 / 2 + MS / 2,
           () -> {

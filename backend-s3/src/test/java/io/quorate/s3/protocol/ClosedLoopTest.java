@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands a second by PUTs a second, on the latencies of S3 Standard; a PUT takes 45 ms. */
+/**
+ * Tests throughput as a function of the PUT rate, with modeled S3 Standard latencies of 45 ms per
+ * PUT.
+ */
 @Tag("full")
 final class ClosedLoopTest {
 
@@ -34,7 +37,10 @@ final class ClosedLoopTest {
     return new ClosedLoop(config, Duration.ofNanos(microsEach * 1_000L)).run(callers);
   }
 
-  /** The table of docs/performance.md: what 1,024 callers get for so many PUTs a second. */
+  /**
+   * Checks the table in docs/performance.md: the throughput of 1,024 callers at each PUT rate
+   * limit.
+   */
   @ParameterizedTest
   @CsvSource({"5, 5_100", "10, 10_200", "15, 15_300", "0, 20_400"})
   void aThousandCallersTravelInOneBatch(int putsPerSecond, String commands) {
@@ -44,15 +50,17 @@ final class ClosedLoopTest {
     assertThat(pace.puts()).isLessThan(21.2);
   }
 
-  /** Neither a wait for callers who are back nor hedges use up what the budget leaves. */
+  /** Neither lingering nor hedging may waste the PUT budget. */
   @Test
   void twentyPutsASecondCarryTwentyThousandCommands() {
     Pace pace = run(1_024, 20, 20, 3);
     assertThat(pace.commands()).isGreaterThan(20_000);
-    assertThat(pace.puts()).as("and a burst at most").isLessThan(20.04);
+    assertThat(pace.puts()).as("PUT rate, including one burst").isLessThan(20.04);
   }
 
-  /** Parted once, callers stay parted, and wait for the PUTs of each other. */
+  /**
+   * Callers that are split across batches stay split, and each group waits for the others' PUTs.
+   */
   @Test
   void withoutALingerTheyArePartedAndPayThreeTimesAsMuchForHalf() {
     Pace pace = run(1_024, 0, 0, 3);

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots, watermark, deletes, sweeping, and who comes late. */
+/** Tests snapshot publication, log truncation, garbage collection and catch-up from a snapshot. */
 class CompactionTest {
   private static final S3Config SMALL =
       Bench.CONFIG.with(new S3Config.Snapshots(1000, 64, 2, Duration.ofMinutes(10)));
@@ -39,7 +39,7 @@ class CompactionTest {
     return Snapshots.behind(((StoredObject.Data) bench.object(1, slot)).entry(), 200);
   }
 
-  /** Appends, and notes a snapshot behind each slot. */
+  /** Appends entries and prepares a snapshot reference for each slot. */
   private void append(Member a, int slots) {
     if (snapshots.isEmpty()) {
       snapshots.add(snapshotAt(1));
@@ -82,7 +82,7 @@ class CompactionTest {
     assertThat(bench.root().previousSnapshot().slot()).isEqualTo(5);
     Snapshots.taken(bench, a, behind(15));
     assertThat(bench.root().truncateSlot()).isEqualTo(11);
-    // The folder of the first one is gone, the others are not.
+    // Only the oldest of the three snapshots has been deleted.
     assertThat(bench.bucket.keys().stream().filter(k -> k.endsWith("/manifest"))).hasSize(2);
   }
 
@@ -124,9 +124,9 @@ class CompactionTest {
     a.answer(replace, new ObjectResult.Unclear("timeout"));
     a.carryOut(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.asks(ObjectRequest.Delete.class, "")).isFalse();
-    bench.bucket.execute(replace.request()); // late
+    bench.bucket.execute(replace.request()); // executes after the timeout
     a.wait(Duration.ofSeconds(1));
-    a.settle(); // 412, then its own nonce
+    a.settle(); // gets 412, then finds its own nonce in the root
     assertThat(bench.root().truncateSlot()).isEqualTo(6);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(a.leads()).isTrue();
@@ -140,7 +140,7 @@ class CompactionTest {
     Member again = bench.start(A);
     bench.settle();
     assertThat(bench.root().endOf(1).end()).isEqualTo(6);
-    assertThat(hasSlot(1, 7)).isTrue(); // the volley went further
+    assertThat(hasSlot(1, 7)).isTrue(); // a surplus seal from the takeover
     List<SnapshotRef> second = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       long slot = again.submit();
@@ -152,7 +152,7 @@ class CompactionTest {
     assertThat(bench.root().truncateSlot()).isGreaterThan(10);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(hasSlot(1, 6)).isTrue();
-    bench.run(Duration.ofMinutes(21)); // the sweeper
+    bench.run(Duration.ofMinutes(21)); // let garbage collection run
     assertThat(hasSlot(1, 6)).isTrue();
     assertThat(hasSlot(1, 7)).isFalse();
     assertThat(bench.object(1, 6)).isInstanceOf(StoredObject.Seal.class);
@@ -227,7 +227,7 @@ class CompactionTest {
     bytes[80] ^= 1;
     bench.bucket.put(part, bytes);
     Member b = bench.start(B);
-    b.cut = true; // the leader would push what it still has in memory
+    b.cut = true; // otherwise the leader would push the entries from memory
     for (int i = 0; i < 3; i++) {
       Snapshots.serve(bench, b);
       bench.run(Duration.ofMillis(400));
@@ -238,7 +238,7 @@ class CompactionTest {
     assertThat(b.out.halts).isEmpty();
   }
 
-  /** Earlier releases numbered the parts in digits of the machine's language. */
+  /** Earlier releases numbered snapshot parts with the default locale's digits. */
   @Test
   void theSnapshotOfAMachineWithOtherDigitsIsRead() {
     Member a = leader();
@@ -252,7 +252,7 @@ class CompactionTest {
       bench.bucket.remove(bench.keys.part(place, part));
     }
     Member b = bench.start(B);
-    b.cut = true; // the leader would push what it still has in memory
+    b.cut = true; // otherwise the leader would push the entries from memory
     Snapshots.serve(bench, b);
     bench.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(10L);
@@ -270,10 +270,10 @@ class CompactionTest {
     b.carryOut(b.take(ObjectRequest.Get.class, "root"));
     b.carryOut(b.take(ObjectRequest.Get.class, "/manifest"));
     b.carryOut(b.take(ObjectRequest.Get.class, "/part-00000"));
-    bench.run(Duration.ofSeconds(1)); // pushed meanwhile, from the leader's memory
+    bench.run(Duration.ofSeconds(1)); // the leader pushes the entries meanwhile
     assertThat(b.committed()).isEqualTo(20);
     SnapshotRef fetched = b.out.chunkWrites.removeFirst().snapshot();
-    b.step(new Event.SnapshotReceived(fetched, 0, false)); // the local store has newer ones
+    b.step(new Event.SnapshotReceived(fetched, 0, false)); // rejected as obsolete
     b.held = false;
     bench.run(Duration.ofSeconds(3));
     assertThat(b.out.halts).isEmpty();
@@ -298,7 +298,7 @@ class CompactionTest {
 
   @Test
   void aTakeOverDuringAPublicationIsDefeatedAndTriesAgain() {
-    // The candidate's root is older than the watermark.
+    // The candidate reads the root before the watermark advances.
     Member a = leader();
     append(a, 19);
     Snapshots.taken(bench, a, behind(5));
@@ -321,10 +321,10 @@ class CompactionTest {
       b.carryOut(seal);
     }
     b.settle();
-    assertThat(bench.root().epoch()).isEqualTo(1); // 412: another root
+    assertThat(bench.root().epoch()).isEqualTo(1); // the root update failed with 412
     assertThat(bench.root().snapshot().slot()).isEqualTo(21);
     b.held = false;
-    a.submit(); // lands on the seal
+    a.submit(); // fenced by the seal
     bench.run(Duration.ofSeconds(9));
     assertThat(bench.root().epoch()).isGreaterThanOrEqualTo(2);
     assertThat(bench.root().endOf(1).end()).isEqualTo(22);

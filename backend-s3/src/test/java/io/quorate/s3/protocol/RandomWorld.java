@@ -29,9 +29,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three cores over one bucket, drawn by a seed: requests are executed never, once, or long after
- * their answer was given up; messages are lost, late and repeated; processes die and start again,
- * with or without their disk. What one replica commits, all others must.
+ * A seeded simulation of three protocol cores on one bucket, which checks that all replicas commit
+ * the same log. Requests may be lost or execute long after their timeout. Messages may be lost,
+ * delayed or duplicated. Processes crash and restart, with or without their disks.
  */
 final class RandomWorld {
   private static final GroupId GROUP = GroupId.of("world");
@@ -229,7 +229,7 @@ final class RandomWorld {
     }
   }
 
-  /** Carries out what the core asked for, and checks what it claims. */
+  /** Executes the core's outputs and checks the outcomes that it reports. */
   private void after(Node node) {
     RecordingEffects out = node.out;
     int life = node.life;
@@ -257,7 +257,7 @@ final class RandomWorld {
         never.add(entry.hash());
         require(
             !entry.hash().equals(log.get(entry.slot())),
-            () -> entry + " is in the log but was refused for good");
+            () -> entry + " is in the log but was reported as not committed");
       }
       node.pending.tailMap(refused.fromSlot()).clear();
     }
@@ -266,7 +266,7 @@ final class RandomWorld {
       epochs = Math.max(epochs, role.epoch());
       boolean leads = role.role() == io.quorate.api.Role.LEADER;
       if (!leads) {
-        node.pending.clear(); // indeterminate
+        node.pending.clear(); // their outcomes are unknown
       }
       node.leads = leads;
     });
@@ -343,16 +343,21 @@ final class RandomWorld {
         node.committed++;
         Entry entry = node.core.log().get(node.committed);
         if (entry == null) {
-          throw new AssertionError(node.id + " commits what it does not hold: " + node.committed);
+          throw new AssertionError(
+              node.id + " committed slot " + node.committed + ", which is not in its log");
         }
         ChainHash known = log.putIfAbsent(node.committed, entry.hash());
         require(
             known == null || known.equals(entry.hash()),
-            () -> "two logs at slot " + node.committed);
-        require(!never.contains(entry.hash()), () -> entry + " was refused for good");
+            () -> "logs diverge at slot " + node.committed);
+        require(
+            !never.contains(entry.hash()),
+            () -> entry + " was committed after it was reported as not committed");
         Entry own = node.pending.remove(node.committed);
         if (own != null) {
-          require(own.hash().equals(entry.hash()), () -> "another entry at " + own);
+          require(
+              own.hash().equals(entry.hash()),
+              () -> "a different entry was committed in place of " + own);
           acknowledged++;
           acked = Math.max(acked, node.committed);
         }
@@ -405,7 +410,9 @@ final class RandomWorld {
     }
   }
 
-  /** Never, once, or late; the answer as it is, lost, or unclear. */
+  /**
+   * Executes a request promptly, late or never, and randomly replaces the response with an error.
+   */
   private void carryOut(Node node, RecordingEffects.Asked asked) {
     int life = node.life;
     int fate = faults ? random.nextInt(100) : 50;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The core in worlds drawn by a seed; the simulator does the same with the whole runtime. */
+/** Runs randomized tests of the protocol core alone. The simulator also covers the runtime. */
 class RandomWorldTest {
   private static final long FIRST = Long.getLong("s3.seed", 1);
   private static final long SEEDS = Long.getLong("s3.seeds", 25);
@@ -42,7 +42,7 @@ class RandomWorldTest {
       refused += world.refusedForGood;
       reads += world.readsServed;
     }
-    // The worlds are rough enough for what they are to show.
+    // Check that the runs exercised takeovers, snapshots, rejections and reads.
     assertThat(acknowledged).isGreaterThan(seeds * 50);
     assertThat(epochs).isGreaterThan(seeds * 2);
     assertThat(installs).isPositive();

@@ -17,7 +17,7 @@ import io.quorate.sim.contract.RecordingEffects;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Reads of leaders and followers. */
+/** Tests reads on leaders and followers. */
 class ReadTest {
   private static final S3Config LEASED =
       Bench.CONFIG.with(
@@ -42,7 +42,7 @@ class ReadTest {
     RecordingEffects.Asked get = a.take(ObjectRequest.Get.class, "root");
     long second = a.read(ReadConsistency.LINEARIZABLE);
     long third = a.read(ReadConsistency.LINEARIZABLE);
-    assertThat(a.out.asked).isEmpty(); // one at a time
+    assertThat(a.out.asked).isEmpty(); // only one root read is in flight at a time
     assertThat(a.carryOut(get)).isInstanceOf(ObjectResult.Unchanged.class);
     assertThat(a.out.answers).containsOnlyKeys(first);
     a.carryOut(a.take(ObjectRequest.Get.class, "root"));
@@ -60,7 +60,7 @@ class ReadTest {
     a.wait(Duration.ofMillis(200));
     a.carryOut(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsOnlyKeys(read);
-    a.carryOut(lost); // it was only slow
+    a.carryOut(lost); // the first response arrives late
     assertThat(a.out.asked).isEmpty();
     long next = a.read(ReadConsistency.LINEARIZABLE);
     assertThat(a.out.answers).doesNotContainKey(next);
@@ -93,7 +93,10 @@ class ReadTest {
     assertThat(a.out.answers).containsEntry(read, 2L);
   }
 
-  /** A follower may have shown it, to a linearizable read that ended before the bound. */
+  /**
+   * A follower may have exposed an in-flight entry to a linearizable read longer ago than the
+   * staleness bound.
+   */
   @Test
   void aBoundedReadWaitsForWhatWasSentBeforeItsBound() {
     Bench bench = new Bench(A);
@@ -137,15 +140,15 @@ class ReadTest {
     a.held = true;
     a.submit();
     RecordingEffects.Asked create = a.take(ObjectRequest.Create.class, slot(1, 2));
-    a.loseAnswer(create); // executed; answered by silence
+    a.loseAnswer(create); // the write executes, but times out
     RecordingEffects.Asked readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
     bench.advance(Duration.ofMillis(5_100));
     a.carryOut(readBack);
     assertThat(a.committed()).isEqualTo(2);
     long read = a.read(ReadConsistency.LEASE);
-    assertThat(a.out.answers).doesNotContainKey(read); // the lease is over
+    assertThat(a.out.answers).doesNotContainKey(read); // the lease has expired
     a.settle();
-    assertThat(a.out.answers).containsKey(read); // served after a look at the root
+    assertThat(a.out.answers).containsKey(read); // served after reading the root
   }
 
   @Test
@@ -179,7 +182,8 @@ class ReadTest {
 
   @Test
   void aFollowerThatMayBeAheadOfItsLeaderSendsReadsToIt() {
-    // It may have read a slot from the bucket that the leader does not know to be durable.
+    // The follower may have read a slot from the bucket that the leader does not yet know is
+    // durable.
     Bench bench = new Bench(COMMITTED, A, B);
     leader(bench);
     Member b = bench.start(B);

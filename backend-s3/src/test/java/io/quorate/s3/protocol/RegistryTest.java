@@ -19,7 +19,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who writes, replaces and deletes registrations. */
+/** Tests how member registrations are created, replaced and deleted. */
 class RegistryTest {
   private static final Duration FORGET_AFTER = Bench.CONFIG.members().forgetAfter();
 
@@ -47,13 +47,14 @@ class RegistryTest {
     }
   }
 
-  @Test // B has no address: as the last release, it does not register
+  /** B has no address, so it behaves like an earlier release and does not register itself. */
+  @Test
   void theLeaderRegistersAMemberOfAnEarlierRelease() {
     assertThat(bench.start(B)).isNotNull();
     bench.run(Duration.ofSeconds(5));
     assertThat(registration(B).own()).isFalse();
-    assertThat(registration(B).address()).as("as everybody's configuration says").isEmpty();
-    assertThat(isRegistered(C)).as("C was never heard").isFalse();
+    assertThat(registration(B).address()).as("address is left to the configuration").isEmpty();
+    assertThat(isRegistered(C)).as("C never contacted the leader").isFalse();
 
     bench.running.remove(B);
     bench.run(FORGET_AFTER.plusSeconds(5));
@@ -61,7 +62,7 @@ class RegistryTest {
 
     assertThat(bench.start(B)).isNotNull();
     bench.run(FORGET_AFTER);
-    assertThat(isRegistered(B)).as("it is back").isTrue();
+    assertThat(isRegistered(B)).as("B is registered again").isTrue();
   }
 
   @Test
@@ -88,7 +89,8 @@ class RegistryTest {
     assertThat(registration(B).address()).isEqualTo("b:1");
   }
 
-  @Test // one of them is lost every time that all registrations are read
+  /** Every refresh of the registrations loses at least one response. */
+  @Test
   void lostAnswersHideNobody() {
     for (int i = 1; i <= 30; i++) {
       NodeId node = NodeId.of("m" + i);
@@ -103,7 +105,8 @@ class RegistryTest {
     assertThat(a.out.sent).extracting(Outgoing::to).contains(NodeId.of("m1"), NodeId.of("m30"));
   }
 
-  @Test // it was frozen itself: that others were silent meanwhile means nothing
+  /** Time during which the leader was paused must not count towards the expiry of other members. */
+  @Test
   void aLeaderThatSleptForgetsNobody() {
     bench.addresses.put(B, "b:1");
     assertThat(bench.start(B)).isNotNull();
@@ -114,7 +117,11 @@ class RegistryTest {
     assertThat(a.asks(ObjectRequest.Delete.class, "nodes/")).isFalse();
   }
 
-  @Test // earlier releases delete what they find by their keys, and do not know these
+  /**
+   * Earlier releases delete only keys that they can parse, so registration keys must not match
+   * those.
+   */
+  @Test
   void noKeyOfTheLogOrASnapshotIsARegistration() {
     assertThat(bench.keys.parse(bench.keys.node(B))).isNull();
     assertThat(bench.keys.registered(bench.keys.node(B))).isEqualTo(B);

@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Rule: Refuse a root that goes back. Which ones are refused, and how the replica says so. */
+/**
+ * Tests which roots a replica rejects and the errors that it reports. Rule: Refuse a root that goes
+ * back.
+ */
 class RootRulesTest {
   private final Bench bench = new Bench(A, B);
 
@@ -58,7 +61,7 @@ class RootRulesTest {
         .contains(bench.keys.root())
         .contains("rolled back to version 1")
         .contains("has seen version 2");
-    assertThat(bench.root().epoch()).isEqualTo(1); // untouched
+    assertThat(bench.root().epoch()).isEqualTo(1); // the root was not modified
   }
 
   @Test
@@ -86,10 +89,10 @@ class RootRulesTest {
     other.settle();
     bench.bucket.put(bench.keys.root(), other.bucket.get(other.keys.root()));
     if (other.root().group().equals(new UUID(0, 0))) {
-      throw new AssertionError("groups must be told apart");
+      throw new AssertionError("the group id must not be zero");
     }
     Bench fresh = new Bench(A, B);
-    // Another seed founds another group of the same name.
+    // A different seed creates a different group with the same name.
     fresh.start(B);
     Member stranger = fresh.start(A);
     stranger.settle();
@@ -116,7 +119,9 @@ class RootRulesTest {
     assertThat(bench.bucket.has(bench.keys.root())).isFalse();
   }
 
-  /** As a store may answer that has just started, or a gateway that leads to another one. */
+  /**
+   * A store that has just started, or a misrouted gateway, may briefly report objects as missing.
+   */
   @Test
   void aRootThatIsDeniedForMomentsIsNotGone() {
     Member a = leader();

@@ -10,7 +10,7 @@ import io.quorate.s3.protocol.Bench.Member;
 import io.quorate.sim.contract.RecordingEffects;
 import java.util.Arrays;
 
-/** Snapshots of nothing in particular. */
+/** Creates snapshots with dummy content and simulates the local snapshot store. */
 final class Snapshots {
   private Snapshots() {}
 
@@ -38,13 +38,13 @@ final class Snapshots {
         bytes);
   }
 
-  /** The runtime has taken a snapshot; its content are bytes of the slot's number. */
+  /** Notifies a replica of a new local snapshot, whose bytes all equal its slot number. */
   static void taken(Bench bench, Member member, SnapshotRef snapshot) {
     member.step(new Event.SnapshotSaved(snapshot));
     serve(bench, member);
   }
 
-  /** Reads and writes of the local store are carried out, and requests to the bucket. */
+  /** Executes all pending local snapshot I/O and bucket requests. */
   static void serve(Bench bench, Member member) {
     boolean more = true;
     while (more) {

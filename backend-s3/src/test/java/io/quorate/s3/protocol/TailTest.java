@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How followers learn the log. */
+/** Tests how followers receive entries from the leader and from the bucket. */
 class TailTest {
   private final Bench bench = new Bench(A, B, C);
 
@@ -111,7 +111,8 @@ class TailTest {
 
   @Test
   void anOrphanOfAnEarlierEpochIsNotRead() {
-    // Pushed from epoch 2; then the follower's root still says "epoch 1, open".
+    // The follower receives an entry from epoch 2 while its cached root still shows epoch 1 as
+    // open.
     Member a = leader();
     Member b = follower();
     b.held = true;
@@ -121,7 +122,7 @@ class TailTest {
     bench.bucket.remove(bench.keys.slot(1, 2));
     b.step(new Event.Received(C, new S3Message.Push(2, 2, ofNext)));
     assertThat(b.committed()).isEqualTo(2);
-    // Under (1, 3) there is data of epoch 1 that even links to what was pushed.
+    // Slot 3 of epoch 1 holds an orphan whose parent hash matches the pushed entry.
     Entry orphan =
         Entry.control(
             EntryKind.TAKEOVER,

@@ -22,13 +22,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one process of a replica has heard, and what it may conclude from that. */
+/**
+ * Tracks the responses that one replica process has received, and checks that they justify its
+ * actions.
+ */
 final class Knowledge {
   private static final ObjectKeys KEYS = new ObjectKeys("", GroupId.of("sim"));
 
   private record Open(ObjectRequest request, long sentAt) {}
 
-  /** When the read was sent that found a seal, and when it was answered. */
+  /** The send and response times of the request that found a seal. */
   private record SealHeard(long sentAt, long heardAt) {}
 
   private final NodeId node;
@@ -53,7 +56,7 @@ final class Knowledge {
     }
   }
 
-  // ---- what it hears
+  // Protocol inputs.
 
   void hear(Event event) {
     clock++;
@@ -125,13 +128,13 @@ final class Knowledge {
     }
   }
 
-  // ---- what it does
+  // Protocol outputs.
 
   void install(long slot) {
     committed = Math.max(committed, slot);
   }
 
-  /** OnStored, TakeEntry, or the committed part of Resolve. */
+  /** Checks a commit against the TLA+ actions OnStored, TakeEntry and Resolve. */
   void commit(long slot, long epoch) {
     for (long each = committed + 1; each <= slot; each++) {
       allow(entries.contains(each) || isBelowEnd(each, epoch), "commit slot " + each, root);
@@ -145,7 +148,10 @@ final class Knowledge {
     return ended != null && slot < ended.end();
   }
 
-  /** Resolve: the history tells the end, or a seal and a root that was asked for after it. */
+  /**
+   * Checks the TLA+ action Resolve. The epoch's end must come from the root's history, or from a
+   * seal confirmed by a later root read.
+   */
   void deny(long fromSlot, long epoch) {
     Root known = root;
     Sealed ended = known == null ? null : known.endOf(epoch);
@@ -155,7 +161,7 @@ final class Knowledge {
     allow(
         sealed || (ended != null && ended.end() <= fromSlot),
         "Resolve",
-        "slot " + fromSlot + " of epoch " + epoch + ", it knows " + known);
+        "slot " + fromSlot + " of epoch " + epoch + ", latest known root " + known);
   }
 
   void ask(Asked asked) {
@@ -179,17 +185,27 @@ final class Knowledge {
     }
   }
 
-  /** OnSealedEnd: the root that is replaced was heard before the seal was asked for. */
+  /**
+   * Checks the TLA+ action OnSealedEnd. The root being replaced must have been read before the seal
+   * was requested.
+   */
   private void takeOver(ObjectRequest.Replace replace, Root next, Sealed ended) {
     Root known = root;
     if (known != null && known.epoch() == next.epoch()) {
-      return; // a leader publishes
+      return; // a snapshot publication, not a takeover
     }
     Long basis = rootsHeardAt.get(replace.etag());
     SealHeard seal = seals.get(new Named.SlotKey(ended.epoch(), ended.end()));
     allow(
         basis != null && seal != null && seal.sentAt >= basis,
         "OnSealedEnd",
-        "epoch " + ended.epoch() + " at " + ended.end() + ", root heard at " + basis + ", " + seal);
+        "epoch "
+            + ended.epoch()
+            + " ends at slot "
+            + ended.end()
+            + ", root read at "
+            + basis
+            + ", "
+            + seal);
   }
 }

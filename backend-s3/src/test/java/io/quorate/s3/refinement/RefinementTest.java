@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated replicas conclude only what the specification of S3 lets them. */
+/** Checks that simulated replicas take only steps that the TLA+ specification allows. */
 final class RefinementTest extends RefinementSuite {
 
   RefinementTest() {
@@ -60,7 +60,7 @@ final class RefinementTest extends RefinementSuite {
   @Test
   void aSealTakenForAVerdictIsNotExplained() {
     assertNotExplained(
-        SourceMutant.named("take a seal for a verdict")
+        SourceMutant.named("trust a seal without reading the root")
             .replace(
                 "io.quorate.s3.protocol.EpochEnd",
                 "    confirming = true;\n",

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Explains what each replica of one group concludes by what it has heard. */
+/** Checks that each replica's outputs are justified by the inputs that it has received. */
 final class S3Explainer implements Explainer {
   private final Map<NodeId, Knowledge> replicas = new HashMap<>();
   private final Map<NodeId, Long> epochs = new HashMap<>();
@@ -33,7 +33,7 @@ final class S3Explainer implements Explainer {
     if (event != null) {
       knowledge.hear(event);
     }
-    long epoch = epochs.get(node); // that it led, if it did, before the step
+    long epoch = epochs.get(node); // the last epoch that it led before this step, or 0
     knowledge.install(effects.installed());
     if (effects.committed() > 0) {
       knowledge.commit(effects.committed(), epoch);

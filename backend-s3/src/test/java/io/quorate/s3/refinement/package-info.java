@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Holds what simulated replicas conclude against {@code docs/protocol/models/S3.tla}: each must
- * have heard from the bucket, or from its leader, what the action asks for. What they write there
- * is checked by {@code io.quorate.s3.world.BucketRules}.
+ * Checks simulated replicas against {@code docs/protocol/models/S3.tla}. Before each action, a
+ * replica must have received the required evidence from the bucket or its leader. Writes to the
+ * bucket are checked by {@code io.quorate.s3.world.BucketRules}.
  *
  * <p>Starting point: {@link io.quorate.s3.refinement.RefinementTest}.
  */

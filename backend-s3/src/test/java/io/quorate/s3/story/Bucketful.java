@@ -24,7 +24,9 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A story's group, and its bucket as somebody reads it who knows the protocol's objects. */
+/**
+ * A simulated group for scenario tests, with helpers that decode its bucket and match its requests.
+ */
 final class Bucketful {
   static final Duration SOON = Duration.ofSeconds(20);
 
@@ -36,7 +38,7 @@ final class Bucketful {
     this.rules = rules;
   }
 
-  /** What stories run with: everything is soon, and happens only when it is told to. */
+  /** Returns a configuration with short timeouts and no automatic snapshots or hedging. */
   static S3Config config() {
     return S3Config.defaults()
         .with(
@@ -99,17 +101,17 @@ final class Bucketful {
     return Objects.requireNonNull(rules.root());
   }
 
-  /** The slot behind the one log. */
+  /** Returns the slot after the last committed entry. */
   long next() {
     return rules.lastSlot() + 1;
   }
 
-  /** Where an epoch ended. */
+  /** Returns the slot at which an epoch was sealed. */
   long endOf(long epoch) {
     return Objects.requireNonNull(root().endOf(epoch), "epoch " + epoch + " has no end").end();
   }
 
-  /** What is stored for a slot; null: nothing. */
+  /** Returns the object in a slot, or null if there is none. */
   @Nullable StoredObject at(long epoch, long slot) {
     byte[] bytes = bucket().get(keys().slot(epoch, slot));
     return bytes == null ? null : decode(keys().slot(epoch, slot), bytes);
@@ -135,7 +137,7 @@ final class Bucketful {
     }
   }
 
-  // Requests by what they are for.
+  // Request matchers.
 
   static Predicate<SimRequest> by(SimNode node) {
     return request -> request.node().equals(node.id());
@@ -166,14 +168,14 @@ final class Bucketful {
             && keys().parse(request.key()) instanceof Named.SlotKey;
   }
 
-  /** A replacement of the root that takes an epoch over. */
+  /** Matches root updates that start a new epoch. */
   Predicate<SimRequest> claim() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
             && decodeRoot(replace).epoch() > root().epoch();
   }
 
-  /** A replacement of the root that publishes a snapshot. */
+  /** Matches root updates that publish a snapshot. */
   Predicate<SimRequest> publication() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
@@ -188,21 +190,21 @@ final class Bucketful {
     }
   }
 
-  // What happens again and again.
+  // Common scenario steps.
 
-  /** Waits until somebody else leads a later epoch, and can serve. */
+  /** Waits until another replica leads a later epoch and can serve requests. */
   SimNode untilAnotherLeads(SimNode old) {
     return scenario.untilAnotherLeads(SOON, old);
   }
 
-  /** Lets the leader take a snapshot and waits until it is published. */
+  /** Triggers a snapshot on the leader and waits until it is published. */
   void publish() {
     long version = snapshotSlot();
     askForSnapshot();
     scenario.until(() -> snapshotSlot() > version, SOON, "a snapshot is published");
   }
 
-  /** Lets the leader take a snapshot; does not wait. */
+  /** Triggers a snapshot on the leader without waiting. */
   void askForSnapshot() {
     SimNode leader = scenario.leader();
     leader.order(new AdminCommand.TakeSnapshot());
@@ -213,19 +215,21 @@ final class Bucketful {
     return place == null ? 0 : place.slot();
   }
 
-  /** Writes and publishes until the watermark is above a slot, and the slot's key is absent. */
+  /** Writes entries and publishes snapshots until the given slot is truncated and deleted. */
   void truncateAbove(long epoch, long slot, int client) {
     for (int round = 0; root().truncateSlot() <= slot; round++) {
       scenario.puts(client, 4, 10);
       publish();
       if (round > 50) {
-        throw new AssertionError("the watermark stays at " + root().truncateSlot());
+        throw new AssertionError("the watermark is stuck at " + root().truncateSlot());
       }
     }
     scenario.until(() -> !isData(epoch, slot), SOON, "slot " + slot + " is deleted");
   }
 
-  /** Asks the leader to hand over; to whomever it likes if nobody is named. */
+  /**
+   * Requests a leadership transfer. If {@code target} is null, the leader chooses its successor.
+   */
   void transfer(@Nullable SimNode target) {
     SimNode leader = scenario.leader();
     AdminCommand command = new AdminCommand.TransferLeadership(target == null ? null : target.id());

@@ -18,9 +18,9 @@ import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.Objects;
 
-/** Restores into a bucket, with options drawn from the seed. */
+/** Runs the disaster recovery scenarios on S3, with a random configuration per seed. */
 public final class DisasterStoriesTest implements DisasterStories {
-  /** Without the rules of the bucket, which follow a log from its first slot. */
+  /** Omits the bucket invariants, which assume that the log starts at slot 1. */
   @Override
   public SimBackend backend() {
     SimBackend swarm = S3Worlds.swarm();

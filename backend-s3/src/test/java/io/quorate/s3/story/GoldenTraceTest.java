@@ -10,7 +10,7 @@ import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 
-/** The protocol in its own words. */
+/** Compares the protocol's traces with golden files. */
 final class GoldenTraceTest implements GoldenTrace {
   @Override
   public SimBackend backend() {

@@ -16,13 +16,11 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/**
- * What may cross when replicas write, seal and take over. L is the leader that is deposed, B and C
- * are those that would take its place.
- */
+/** Tests races between writes, seals and takeovers. */
 public final class InterleavingsTest {
 
-  @Test // L's request for slot n is executed long after B sealed slot n: they never collide
+  /** The old leader's write arrives long after its slot was sealed, and must be rejected. */
+  @Test
   public void latePutAfterTakeover() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -30,7 +28,7 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold late = b.bucket().hold(b.data().and(by(old)), 1);
     final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "the slot is on its way");
+    s.until(late::holds, SOON, "the write is in flight");
     s.pause(old);
     b.untilAnotherLeads(old);
     Pending other = s.client(2).put(1, 12);
@@ -42,13 +40,17 @@ public final class InterleavingsTest {
     assertThat(b.isSeal(1, n)).isTrue();
     assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
     s.resume(old);
-    s.until(() -> s.count("s3.outcome not committed") > 0, SOON, "L knows the outcome");
+    s.until(
+        () -> s.count("s3.outcome not committed") > 0, SOON, "the old leader knows the outcome");
     s.await(write);
     s.check();
   }
 
-  @Test // the same after the log around slot n was deleted: only the seal keeps L from
-  // acknowledging
+  /**
+   * The old leader's write arrives after log truncation. Only the retained seal prevents its
+   * acknowledgement.
+   */
+  @Test
   public void latePutAfterTruncation() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -56,12 +58,12 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold late = b.bucket().hold(b.data().and(by(old)), 1);
     final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "the slot is on its way");
+    s.until(late::holds, SOON, "the write is in flight");
     s.pause(old);
     b.untilAnotherLeads(old);
     b.truncateAbove(2, n + 4, 2);
     s.run(Duration.ofSeconds(2));
-    assertThat(b.isSeal(1, n)).as("the seal outlives what is around it").isTrue();
+    assertThat(b.isSeal(1, n)).as("the seal survives truncation").isTrue();
 
     late.release();
     assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
@@ -70,7 +72,11 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // executed, but the answer is lost: a 412 on one's own bytes is success
+  /**
+   * A write succeeds but its response is lost. The leader must recognize its own data and commit
+   * it.
+   */
+  @Test
   public void executedTimeout() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -78,7 +84,7 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold lost = b.bucket().holdNext(b.data().and(by(leader)));
     Pending write = s.client(1).put(1, 11);
-    s.until(lost::holds, SOON, "the slot is on its way");
+    s.until(lost::holds, SOON, "the write is in flight");
     lost.releaseSilently();
     s.await(write);
     assertThat(b.isData(1, n)).isTrue();
@@ -87,7 +93,11 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // slot n is lost, slot n + 1 is durable, L dies: n + 1 is no part of the log
+  /**
+   * The leader crashes with slot n lost and slot n + 1 durable. Slot n + 1 must not become part of
+   * the log.
+   */
+  @Test
   public void hole() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -95,7 +105,7 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
     final Pending first = s.client(1).put(1, 11);
-    s.until(lost::holds, SOON, "slot n is on its way");
+    s.until(lost::holds, SOON, "slot n is in flight");
     final Pending second = s.client(2).put(2, 12);
     s.until(() -> b.isData(1, n + 1), SOON, "slot n + 1 is durable");
     s.crash(old);
@@ -109,7 +119,10 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // while seals are on their way, L's late write takes the first of them: it is in the log
+  /**
+   * The old leader's delayed write arrives just before the seal for its slot, so it is committed.
+   */
+  @Test
   public void holeFilledDuringVolley() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -118,7 +131,7 @@ public final class InterleavingsTest {
     Hold late = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
     Hold seals = b.bucket().hold(b.seal(), 100);
     final Pending first = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "slot n is on its way");
+    s.until(late::holds, SOON, "slot n is in flight");
     s.pause(old);
     s.until(() -> sealsHeld(seals, b, n) && sealsHeld(seals, b, n + 1), SOON, "seals are sent");
     seals.release(b.slot(n + 1));
@@ -137,7 +150,11 @@ public final class InterleavingsTest {
     return seals.caught().stream().anyMatch(b.slot(slot));
   }
 
-  @Test // a seal lands where L's data was deleted: it is no verdict on what L wrote there
+  /**
+   * A delayed seal lands in a truncated slot. The old leader must not conclude that its write there
+   * failed.
+   */
+  @Test
   public void lateSealOnDeletedData() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -146,7 +163,7 @@ public final class InterleavingsTest {
     Hold late = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
     Hold seals = b.bucket().hold(b.seal(), 100);
     final Pending first = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "slot n is on its way");
+    s.until(late::holds, SOON, "slot n is in flight");
     s.pause(old);
     s.until(() -> sealsHeld(seals, b, n) && sealsHeld(seals, b, n + 1), SOON, "seals are sent");
     late.releaseSilently();
@@ -156,15 +173,19 @@ public final class InterleavingsTest {
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     b.truncateAbove(1, n, 2);
     seals.release();
-    assertThat(b.isSeal(1, n)).as("junk below the watermark").isTrue();
+    assertThat(b.isSeal(1, n)).as("a stale seal exists below the watermark").isTrue();
     s.resume(old);
     s.await(first);
-    // What reached L while it slept may be refused for good; what it wrote at n is in the log, and
-    // a refusal of that would be found.
+    // Commands that reached the paused leader may be rejected. Its write to slot n is committed,
+    // and the check fails if that one was rejected.
     s.check();
   }
 
-  @Test // B scanned before L truncated: its seals land on deleted slots, its claim is void
+  /**
+   * The leader truncates the log after a candidate has scanned it. The seals land in deleted slots,
+   * so the takeover must fail.
+   */
+  @Test
   public void slowCandidateMeetsTruncation() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -173,7 +194,7 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold seals = b.bucket().hold(b.seal().and(by(slow)), 100);
     s.isolate(slow);
-    s.until(seals::holds, SOON, "the slow one wants to take over");
+    s.until(seals::holds, SOON, "the slow follower starts a takeover");
     b.truncateAbove(1, n + 8, 2);
     assertThat(b.root().epoch()).isEqualTo(1);
     Hold claims = b.bucket().hold(b.claim().and(by(slow)), 100);
@@ -187,7 +208,8 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // nothing is deleted before it is known that the watermark is above it
+  /** No slot is deleted until the new watermark is confirmed. */
+  @Test
   public void watermarkBeforeDelete() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -197,17 +219,18 @@ public final class InterleavingsTest {
     Hold root = b.bucket().hold(b.publication(), 100);
     Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
     b.askForSnapshot();
-    s.until(root::holds, SOON, "the watermark is on its way");
+    s.until(root::holds, SOON, "the watermark update is in flight");
     s.run(Duration.ofSeconds(2));
     assertThat(deletes.holds()).isFalse();
     root.release(request -> request == root.first());
     root.close();
-    s.until(deletes::holds, SOON, "what is below the watermark is deleted");
+    s.until(deletes::holds, SOON, "slots below the watermark are being deleted");
     deletes.release();
     s.check();
   }
 
-  @Test // B and C seal interleaved: both find the same end, one claim wins
+  /** Two candidates seal concurrently. Both find the same end of the log, and only one wins. */
+  @Test
   public void twoCandidates() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -222,11 +245,14 @@ public final class InterleavingsTest {
     s.until(
         () -> seals.caught().stream().anyMatch(by(first)) && held(seals, by(second)),
         SOON,
-        "both seal");
+        "both candidates send seals");
     seals.release(by(first).and(b.slot(n + 1)));
     seals.release(by(second).and(b.slot(n)));
     seals.release();
-    s.until(() -> held(claims, by(first)) && held(claims, by(second)), SOON, "both claim");
+    s.until(
+        () -> held(claims, by(first)) && held(claims, by(second)),
+        SOON,
+        "both candidates send root updates");
     claims.release();
     s.heal();
     s.await(s.client(1).put(1, 11));
@@ -239,14 +265,18 @@ public final class InterleavingsTest {
     return hold.caught().stream().anyMatch(which);
   }
 
-  @Test // B's claim is executed, the answer is lost: B finds its own nonce and leads
+  /**
+   * The response to a successful root update is lost. The candidate finds its own nonce in the root
+   * and becomes leader.
+   */
+  @Test
   public void ambiguousTakeoverCas() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     Hold claim = b.bucket().holdNext(b.claim());
     s.crash(old);
-    s.until(claim::holds, SOON, "somebody claims");
+    s.until(claim::holds, SOON, "a candidate sends its root update");
     claim.releaseSilently();
     b.untilAnotherLeads(old);
     assertThat(b.root().epoch()).isEqualTo(2);
@@ -254,14 +284,18 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // the same, but B dies: nobody ever writes its epoch, and the next one leaves it out
+  /**
+   * A candidate crashes right after its root update succeeds. The next takeover drops its empty
+   * segment.
+   */
+  @Test
   public void ambiguousTakeoverCasOfADeadCandidate() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     Hold claim = b.bucket().holdNext(b.claim());
     s.crash(old);
-    s.until(claim::holds, SOON, "somebody claims");
+    s.until(claim::holds, SOON, "a candidate sends its root update");
     SimRequest held = Objects.requireNonNull(claim.first());
     SimNode candidate = s.cluster().node(held.node());
     claim.releaseSilently();
@@ -274,14 +308,15 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // B gives up and dies, C takes over: B's old claim is void for ever
+  /** A crashed candidate's delayed root update must fail once another replica has taken over. */
+  @Test
   public void lateTakeoverCas() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     Hold claim = b.bucket().holdNext(b.claim());
     s.crash(old);
-    s.until(claim::holds, SOON, "somebody claims");
+    s.until(claim::holds, SOON, "a candidate sends its root update");
     SimRequest held = Objects.requireNonNull(claim.first());
     SimNode candidate = s.cluster().node(held.node());
     s.crash(candidate);
@@ -293,7 +328,8 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // a node that restarts does not go on in its old epoch: it seals against its own writes
+  /** A restarted leader starts a new epoch, which fences off its own earlier writes. */
+  @Test
   public void sameNodeRestarts() {
     Bucketful b = Bucketful.start(1);
     Scenario s = b.scenario();
@@ -301,10 +337,10 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold late = b.bucket().hold(b.data(), 1);
     final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "the slot is on its way");
+    s.until(late::holds, SOON, "the write is in flight");
     s.crash(only);
     s.restart(only);
-    s.until(() -> s.cluster().leader() != null, SOON, "it leads again");
+    s.until(() -> s.cluster().leader() != null, SOON, "the node is the leader again");
     assertThat(b.root().epoch()).isEqualTo(2);
     assertThat(b.endOf(1)).isEqualTo(n);
     late.release();
@@ -313,7 +349,8 @@ public final class InterleavingsTest {
     s.check();
   }
 
-  @Test // the same when the old write is executed before the seal: then it is in the log
+  /** A write sent before a restart is committed if it arrives before the seal. */
+  @Test
   public void sameNodeRestartsAfterItsOldWrite() {
     Bucketful b = Bucketful.start(1);
     Scenario s = b.scenario();
@@ -322,19 +359,22 @@ public final class InterleavingsTest {
     Hold late = b.bucket().hold(b.data(), 1);
     Hold seals = b.bucket().hold(b.seal(), 100);
     final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "the slot is on its way");
+    s.until(late::holds, SOON, "the write is in flight");
     s.crash(only);
     s.restart(only);
-    s.until(seals::holds, SOON, "it seals");
+    s.until(seals::holds, SOON, "the node sends seals");
     late.release();
     seals.release();
-    s.until(() -> s.cluster().leader() != null, SOON, "it leads again");
+    s.until(() -> s.cluster().leader() != null, SOON, "the node is the leader again");
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     s.await(write);
     s.check();
   }
 
-  @Test // L sleeps through several epochs: its next key was sealed at the first take-over
+  /**
+   * A leader that is paused for several epochs is still fenced by the seal from the first takeover.
+   */
+  @Test
   public void zombieThroughSeveralEpochs() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -342,7 +382,7 @@ public final class InterleavingsTest {
     final long n = b.next();
     Hold late = b.bucket().hold(b.data().and(by(old)), 1);
     final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, SOON, "the slot is on its way");
+    s.until(late::holds, SOON, "the write is in flight");
     s.pause(old);
     for (int i = 0; i < 4; i++) {
       SimNode leader = b.untilAnotherLeads(old);

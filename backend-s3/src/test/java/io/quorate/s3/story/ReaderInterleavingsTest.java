@@ -19,12 +19,14 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /**
- * What may cross when replicas read, publish snapshots and delete, when clocks jump, and when
- * operators bring old objects back.
+ * Tests races between reads, snapshots and deletes, as well as clock jumps and bucket rollbacks.
  */
 public final class ReaderInterleavingsTest {
 
-  @Test // F lags behind the watermark: absent slots send it to the root, and to the snapshot
+  /**
+   * A follower behind the watermark finds slots missing, reads the root and installs the snapshot.
+   */
+  @Test
   public void slowReader() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -32,15 +34,18 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     cutOff(s, slow);
     b.truncateAbove(1, n + 4, 1);
-    b.bucket().heal(); // it reads before the leader can tell it anything
-    s.until(() -> s.count("snapshot.installed") > 0, SOON, "it installs the snapshot");
+    b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
+    s.until(() -> s.count("snapshot.installed") > 0, SOON, "the follower installs the snapshot");
     s.heal();
     s.untilEqual();
     s.check();
   }
 
-  @Test // a late attempt re-creates a deleted slot: F applies what is the log, and goes on from
-  // there
+  /**
+   * A delayed write recreates a truncated slot. A lagging follower must still converge on the same
+   * log.
+   */
+  @Test
   public void slowReaderOfARecreatedSlot() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -48,11 +53,11 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     cutOff(s, slow);
     Hold duplicate = b.bucket().hold(b.data().and(b.slot(n)), 1);
-    s.await(s.client(1).put(1, 11)); // by its second attempt
+    s.await(s.client(1).put(1, 11)); // succeeds on the second attempt
     assertThat(duplicate.holds()).isTrue();
     b.truncateAbove(1, n + 4, 1);
     duplicate.release();
-    assertThat(b.isData(1, n)).as("the slot is there again").isTrue();
+    assertThat(b.isData(1, n)).as("the slot was recreated").isTrue();
     assertThat(s.count("s3.late data below the watermark")).isEqualTo(1);
     s.heal();
     s.untilEqual();
@@ -64,7 +69,11 @@ public final class ReaderInterleavingsTest {
     s.happens("store-cut " + node.id());
   }
 
-  @Test // the snapshot that F reads is deleted meanwhile: it begins again with the root
+  /**
+   * A snapshot is deleted while a follower downloads it. The follower restarts from the current
+   * root.
+   */
+  @Test
   public void snapshotRace() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -72,12 +81,12 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     cutOff(s, slow);
     b.truncateAbove(1, n + 4, 1);
-    b.bucket().heal(); // it reads before the leader can tell it anything
+    b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
     Hold parts =
         b.bucket()
             .hold(
                 r -> r.request() instanceof ObjectRequest.Get && r.key().contains("/part-"), 1_000);
-    s.until(parts::holds, SOON, "it reads a part of the snapshot");
+    s.until(parts::holds, SOON, "the follower reads a snapshot part");
     s.cluster().network().heal();
     String part = parts.caught().getFirst().key();
     for (int i = 0; i < 3; i++) {
@@ -90,7 +99,11 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // L's snapshot is published after B took over: its replacement is void, its folder swept
+  /**
+   * A deposed leader's delayed snapshot publication fails, and the uploaded objects are garbage
+   * collected.
+   */
+  @Test
   public void lateSnapshotOfADeposedLeader() {
     S3Config sweeping =
         Bucketful.config()
@@ -101,7 +114,7 @@ public final class ReaderInterleavingsTest {
     s.puts(1, 4, 10);
     Hold late = b.bucket().hold(b.publication().and(by(old)), 100);
     b.askForSnapshot();
-    s.until(late::holds, SOON, "the snapshot's replacement is on its way");
+    s.until(late::holds, SOON, "the snapshot's root update is in flight");
     final long slot = b.next() - 1;
     s.pause(old);
     b.untilAnotherLeads(old);
@@ -110,7 +123,7 @@ public final class ReaderInterleavingsTest {
     s.resume(old);
     s.puts(2, 4, 10);
     b.publish();
-    s.until(() -> !hasFolder(b, slot), SOON, "what L uploaded is swept");
+    s.until(() -> !hasFolder(b, slot), SOON, "the old leader's snapshot is deleted");
     s.check();
   }
 
@@ -119,7 +132,11 @@ public final class ReaderInterleavingsTest {
     return b.bucket().objects().keySet().stream().anyMatch(key -> key.startsWith(folder));
   }
 
-  @Test // L publishes while B seals: B's claim is void, the second one finds B's own seals
+  /**
+   * A snapshot publication makes a concurrent takeover fail. The next takeover finds the existing
+   * seals.
+   */
+  @Test
   public void snapshotCasBeforeTakeoverCas() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -128,17 +145,18 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     Hold claim = b.bucket().hold(b.claim().and(by(candidate)), 1);
     s.isolate(candidate);
-    s.until(claim::holds, SOON, "B claims");
+    s.until(claim::holds, SOON, "the candidate sends its root update");
     b.publish();
     claim.release();
     assertThat(s.count("s3.root replacement lost")).isPositive();
-    s.until(() -> b.root().epoch() > 1, SOON, "somebody claims again");
+    s.until(() -> b.root().epoch() > 1, SOON, "a second takeover succeeds");
     assertThat(b.endOf(1)).isEqualTo(n);
     s.await(s.client(1).put(1, 11));
     s.check();
   }
 
-  @Test // B takes over while L publishes: L's replacement is void, and tells L that it is deposed
+  /** A takeover makes a concurrent snapshot publication fail, and the old leader steps down. */
+  @Test
   public void snapshotCasAfterTakeoverCas() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -146,16 +164,20 @@ public final class ReaderInterleavingsTest {
     s.puts(1, 4, 10);
     Hold publication = b.bucket().hold(b.publication().and(by(old)), 100);
     b.askForSnapshot();
-    s.until(publication::holds, SOON, "L publishes");
+    s.until(publication::holds, SOON, "the leader publishes a snapshot");
     s.isolate(old);
     b.untilAnotherLeads(old);
     publication.release();
     assertThat(b.snapshotSlot()).isZero();
-    s.until(() -> !old.isLeader(), SOON, "L learns that it was deposed");
+    s.until(() -> !old.isLeader(), SOON, "the old leader steps down");
     s.check();
   }
 
-  @Test // L is cut off from B, but not from clients: what it answers is not stale
+  /**
+   * A leader that is partitioned from its peers, but not from its clients, must not serve stale
+   * reads.
+   */
+  @Test
   public void staleRead() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -168,7 +190,7 @@ public final class ReaderInterleavingsTest {
       s.client(1).get(1);
       s.run(Duration.ofMillis(10));
     }
-    assertThat(write.succeeded()).as("B has acknowledged a write").isTrue();
+    assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
     s.heal();
     Pending read = s.client(1).get(1);
     s.await(read);
@@ -176,7 +198,11 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // the same with leases: B waits until L's lease is over, whatever L's clients ask
+  /**
+   * A partitioned leader's lease reads are not stale, because the new leader waits for the lease to
+   * expire.
+   */
+  @Test
   public void staleReadByLease() {
     Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -190,7 +216,7 @@ public final class ReaderInterleavingsTest {
       s.client(1).get(1, new ReadConsistency.Lease());
       s.run(Duration.ofMillis(10));
     }
-    assertThat(write.succeeded()).as("B has acknowledged a write").isTrue();
+    assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
     s.heal();
     Pending read = s.client(1).get(1, new ReadConsistency.Lease());
     s.await(read);
@@ -206,17 +232,18 @@ public final class ReaderInterleavingsTest {
     }
   }
 
-  @Test // L learns late that its write was executed: that proves nothing about now
+  /** A late confirmation of an old write must not renew the leader's lease. */
+  @Test
   public void leaseFromRetry() {
     Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    s.await(s.client(3).put(3, 10)); // so that it knows the leader
+    s.await(s.client(3).put(3, 10)); // lets the client discover the leader
     final long n = b.next();
     Hold writes = b.bucket().hold(b.data().and(by(old)), 1_000);
     Hold reads = b.bucket().hold(by(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
     final Pending first = s.client(1).put(1, 11);
-    s.until(writes::holds, SOON, "the slot is on its way");
+    s.until(writes::holds, SOON, "the write is in flight");
     writes.releaseSilently();
     s.isolate(old);
     s.happens("cut-client c2 " + old.id());
@@ -227,8 +254,8 @@ public final class ReaderInterleavingsTest {
     s.until(
         () -> reads.caught().stream().anyMatch(b.slot(n).and(r -> !r.answered())),
         SOON,
-        "L asks for its slot");
-    reads.release(b.slot(n)); // "it is mine": long after B began to acknowledge
+        "the old leader reads back its slot");
+    reads.release(b.slot(n)); // confirms the write long after the takeover
     for (int i = 0; i < 50; i++) {
       s.client(3).get(1, new ReadConsistency.Lease());
       s.run(Duration.ofMillis(10));
@@ -239,12 +266,20 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // a follower showed what L does not know to be durable yet: later reads at L see it too
+  /**
+   * A follower exposes an entry before the leader knows that it is durable. Later leader reads must
+   * see it too.
+   */
+  @Test
   public void readRegressionAcrossReaders() {
     leaderIsReadAfterFollower(ReadConsistency.LINEARIZABLE);
   }
 
-  @Test // the same for a bounded read at L, if the follower showed it before the bound
+  /**
+   * A bounded read on the leader must see an entry that a follower exposed longer ago than the
+   * staleness bound.
+   */
+  @Test
   public void boundedReadBehindAFollower() {
     leaderIsReadAfterFollower(ReadConsistency.bounded(Duration.ofMillis(60)));
   }
@@ -256,24 +291,24 @@ public final class ReaderInterleavingsTest {
     Scenario s = b.scenario();
     SimNode leader = s.leader();
     onlySees(s, "c1", leader);
-    s.await(s.client(1).get(1, consistency)); // so that its next read goes straight to L
+    s.await(s.client(1).get(1, consistency)); // lets the client discover the leader
     final long n = b.next();
     Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
     Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
     final Pending first = s.client(1).put(1, 11);
-    s.until(write::holds, SOON, "the slot is on its way");
+    s.until(write::holds, SOON, "the write is in flight");
     write.releaseSilently();
     Pending shown = null;
     for (int i = 0; i < 40 && (shown == null || !shown.isDone() || shown.value() != 11); i++) {
       shown = s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
       s.run(Duration.ofMillis(50));
     }
-    assertThat(shown.value()).as("a follower found it in the bucket").isEqualTo(11);
+    assertThat(shown.value()).as("a follower read the write from the bucket").isEqualTo(11);
     assertThat(leader.commitSlot()).isLessThan(n);
     s.run(Duration.ofMillis(200));
     Pending read = s.client(1).get(1, consistency);
     s.run(Duration.ofMillis(500));
-    assertThat(read.isDone()).as("L does not answer without slot n").isFalse();
+    assertThat(read.isDone()).as("the leader's read waits for slot n").isFalse();
     readBack.release();
     s.heal();
     s.await(first);
@@ -282,7 +317,8 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // deletes that arrive after everything else harm nobody
+  /** Deletes that are delayed until after a takeover are harmless. */
+  @Test
   public void lateDelete() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -292,7 +328,7 @@ public final class ReaderInterleavingsTest {
     s.puts(1, 6, 10);
     Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
     b.publish();
-    s.until(deletes::holds, SOON, "what is below the watermark is deleted");
+    s.until(deletes::holds, SOON, "slots below the watermark are being deleted");
     s.crash(old);
     b.untilAnotherLeads(old);
     s.restart(old);
@@ -303,7 +339,10 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // two attempts of one key race: one is stored, the others meet their own bytes, or 409
+  /**
+   * Hedged writes race for one key. One succeeds, and the others get 409 or find identical data.
+   */
+  @Test
   public void hedgeStorm() {
     S3Config hedging =
         Bucketful.config()
@@ -328,7 +367,11 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // F got slots of epoch 2 by push, and then meets an orphan of epoch 1 in the bucket
+  /**
+   * A follower that has received entries from epoch 2 must ignore an orphan from epoch 1 in the
+   * bucket.
+   */
+  @Test
   public void pushThenStalePull() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -338,10 +381,11 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
     final Pending first = s.client(1).put(1, 11);
-    s.until(lost::holds, SOON, "slot n is on its way");
+    s.until(lost::holds, SOON, "slot n is in flight");
     final Pending second = s.client(2).put(2, 12);
-    s.until(() -> b.isData(1, n + 1), SOON, "the orphan is there");
-    // B hears nobody and takes over; F hears L as long as it leads, and sees nothing of the bucket.
+    s.until(() -> b.isData(1, n + 1), SOON, "the orphan is stored");
+    // The partitioned successor takes over. The reader stays connected to the old leader but cannot
+    // reach the bucket.
     Hold roots = b.bucket().hold(by(reader).and(r -> r.key().equals(b.keys().root())), 1_000);
     s.happens("store-cut " + reader.id());
     s.partition(successor);
@@ -349,12 +393,12 @@ public final class ReaderInterleavingsTest {
     b.untilAnotherLeads(old);
     assertThat(s.leader()).isSameAs(successor);
     join(s, successor, reader);
-    s.until(() -> reader.commitSlot() >= n, SOON, "F has slot n of epoch 2 by push");
+    s.until(() -> reader.commitSlot() >= n, SOON, "the follower receives slot n of epoch 2");
     assertThat(reader.commitSlot()).isEqualTo(n);
     s.isolate(reader);
     Hold orphan = b.bucket().hold(by(reader).and(b.slot(n + 1)), 1);
     b.bucket().faults().mend(reader.id());
-    s.until(orphan::holds, SOON, "F asks for the next slot where its old root says");
+    s.until(orphan::holds, SOON, "the follower reads the next slot using its stale root");
     assertThat(orphan.caught().getFirst().key()).isEqualTo(b.keys().slot(1, n + 1));
     orphan.release();
     s.run(Duration.ofMillis(100));
@@ -371,7 +415,11 @@ public final class ReaderInterleavingsTest {
     s.cluster().network().link(other.id().value(), one.id().value()).mend();
   }
 
-  @Test // clocks jump: nothing but consensus time and leases' rates ever looks at them
+  /**
+   * Clock jumps are safe: only consensus time uses the wall clock, and leases depend only on clock
+   * rates.
+   */
+  @Test
   public void clockJump() {
     Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofMillis(500)), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -389,7 +437,8 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  @Test // an operator brings an old root back: nobody goes on with it, and all say why
+  /** If an operator restores an old root, all replicas halt with an error. */
+  @Test
   public void rootWentBackwards() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -405,7 +454,7 @@ public final class ReaderInterleavingsTest {
     final byte[] newest = b.bucket().get(key);
     s.cluster().nodes().forEach(SimNode::expectHalt);
     b.bucket().plant(key, backup);
-    s.until(() -> nobodyLives(s), SOON, "all refuse the root");
+    s.until(() -> nobodyLives(s), SOON, "all replicas reject the root");
     b.bucket().plant(key, newest);
     s.await(s.client(1).put(1, 12));
     s.check();

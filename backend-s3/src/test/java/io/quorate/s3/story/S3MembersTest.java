@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Members come and go by being started and stopped. */
+/** Tests that replicas join the group when they start and leave it when they stop. */
 public final class S3MembersTest {
   private static final Duration FORGET_AFTER = Duration.ofSeconds(5);
   private static final NodeId NEWCOMER = NodeId.of("n4");
@@ -27,7 +27,7 @@ public final class S3MembersTest {
     S3Config config =
         Bucketful.config().with(new S3Config.Members(Duration.ofMinutes(1), FORGET_AFTER));
     Bucketful started = Bucketful.start(3, config, StoreOptions.CALM);
-    started.scenario().run(Duration.ofSeconds(1)); // all have registered, and know it
+    started.scenario().run(Duration.ofSeconds(1)); // let the replicas discover each other
     return started;
   }
 
@@ -38,7 +38,7 @@ public final class S3MembersTest {
         : known.members().stream().map(Member::node).map(NodeId::value).toList();
   }
 
-  /** All who run say that these are the members. */
+  /** Waits until all live replicas report the given members. */
   private static void untilMembersAre(Scenario s, Duration bound, String... names) {
     s.until(
         () ->
@@ -49,7 +49,11 @@ public final class S3MembersTest {
         "the members are " + List.of(names));
   }
 
-  @Test // it knows nobody, and nothing is written: it finds the leader, and does not take over
+  /**
+   * A new member with no configured peers discovers the leader of an idle group instead of taking
+   * over.
+   */
+  @Test
   public void aNewcomerFollowsTheLeaderOfAnIdleGroup() {
     Bucketful b = start();
     Scenario s = b.scenario();
@@ -62,7 +66,8 @@ public final class S3MembersTest {
     s.check();
   }
 
-  @Test // the store is slower than the leader's silence would be suspicious
+  /** Member discovery takes longer than the failure timeout in this scenario. */
+  @Test
   public void aNewcomerThatDoesNotKnowTheLeaderYetDoesNotSuspectIt() {
     Bucketful b = start();
     Scenario s = b.scenario();
@@ -73,7 +78,8 @@ public final class S3MembersTest {
     s.check();
   }
 
-  @Test // with the settings that ship; docs/operating.md tells what that costs
+  /** Checks the documented request cost of member discovery with the default settings. */
+  @Test
   public void anIdleGroupAsksLittleForItsMembers() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -95,7 +101,11 @@ public final class S3MembersTest {
     s.check();
   }
 
-  @Test // to it the leader is as good as dead; nothing is lost by that
+  /**
+   * An isolated new member cannot distinguish the leader from a failed one. Its takeover loses no
+   * data.
+   */
+  @Test
   public void aNewcomerThatReachesNobodyTakesOver() {
     Bucketful b = start();
     Scenario s = b.scenario();
@@ -115,7 +125,9 @@ public final class S3MembersTest {
     SimNode going = s.follower(1);
     going.order(new AdminCommand.Leave());
     s.until(
-        () -> b.bucket().get(b.keys().node(going.id())) == null, SOON, "it has signed itself off");
+        () -> b.bucket().get(b.keys().node(going.id())) == null,
+        SOON,
+        "the member has deregistered");
     going.retire();
     untilMembersAre(s, Duration.ofSeconds(2), others(s, going));
     s.check();
@@ -134,20 +146,26 @@ public final class S3MembersTest {
     s.check();
   }
 
-  @Test // it was taken for gone, and was not
+  /** A live member that expires during a partition must be able to rejoin. */
+  @Test
   public void whoWasOnlyCutOffRegistersAgain() {
     Bucketful b = start();
     Scenario s = b.scenario();
     SimNode cut = s.follower(1);
     s.isolate(cut);
     s.happens("store-cut " + cut.id());
-    s.until(() -> !knownTo(s, s.leader()).contains(cut.id().value()), SOON, "it is forgotten");
+    s.until(
+        () -> !knownTo(s, s.leader()).contains(cut.id().value()), SOON, "the member has expired");
     s.heal();
     untilMembersAre(s, SOON, "n1", "n2", "n3");
     s.check();
   }
 
-  @Test // one after the other, the leader first; each new one knows nobody
+  /**
+   * Replaces the current leader three times, each time with a new node that has no configured
+   * peers.
+   */
+  @Test
   public void allMachinesAreReplaced() {
     Bucketful b = start();
     Scenario s = b.scenario();

@@ -41,7 +41,8 @@ public final class S3ScenariosTest implements BackendContract {
     return Duration.ofSeconds(1);
   }
 
-  @Test // followers first see the new root when they suspect its writer
+  /** Followers first read the updated root when they already suspect the leader that wrote it. */
+  @Test
   public void aSnapshotDoesNotKeepADeadLeaderAlive() {
     Bucketful group = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = group.scenario();

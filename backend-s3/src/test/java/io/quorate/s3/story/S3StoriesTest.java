@@ -19,10 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the group promises, and what once went wrong; one failure each, told in order. */
+/** Single-fault scenarios that cover the backend's guarantees and past bugs. */
 final class S3StoriesTest {
 
-  @Test // with the settings that ship: the power goes, so that no connection tells
+  /**
+   * Simulates a power loss with the default settings, so no connection reset signals the failure.
+   */
+  @Test
   void aKilledLeaderIsReplacedInTime() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -34,7 +37,7 @@ final class S3StoriesTest {
     s.check();
   }
 
-  /** With the settings that ship, while commands are on their way to a store like Amazon's. */
+  /** Uses the default settings and S3-like latencies, with a command in flight. */
   @ParameterizedTest
   @ValueSource(ints = {0, 60, 120, 180, 240})
   void aMachineThatVanishedIsReplacedWithinThreeSeconds(int afterMs) {
@@ -54,7 +57,8 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // each answer takes six times as long as one is awaited at first
+  /** Each response takes six times the initial request timeout. */
+  @Test
   void aSlowStoreIsNoFailedStore() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -62,12 +66,13 @@ final class S3StoriesTest {
     s.happens("store-slow - by 3s for 1000s");
     s.crash(old);
     s.restart(old);
-    s.until(() -> s.cluster().leader() != null, Duration.ofMinutes(1), "somebody leads again");
+    s.until(() -> s.cluster().leader() != null, Duration.ofMinutes(1), "a leader is elected");
     s.await(s.client(1).put(1, 11));
     s.check();
   }
 
-  @Test // a full store ends writes, not reads, and nobody takes over for it
+  /** A full store blocks writes but not reads, and does not cause a takeover. */
+  @Test
   void aFullBucketServesReads() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -78,7 +83,7 @@ final class S3StoriesTest {
     s.until(
         () -> Objects.requireNonNull(leader.report()).health().contains("the bucket is full"),
         SOON,
-        "the leader knows");
+        "the leader reports the full bucket");
     final Pending refused = s.client(2).put(1, 13);
     for (int i = 0; i < 15; i++) {
       Pending read = s.client(3).get(1);
@@ -93,7 +98,8 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // the fault that other protocols recover from needs no recovery here
+  /** Unlike the quorum backends, the S3 backend needs no recovery after a disk loss. */
+  @Test
   void aReplicaWhoseDiskIsLostJustStarts() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -104,7 +110,8 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // what a replica keeps on its own disk is a cache
+  /** A replica's local disk is only a cache. */
+  @Test
   void aFullDiskOfAReplicaStopsNothing() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -115,7 +122,8 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // with the settings that ship: a planned hand-over needs no detection
+  /** Uses the default settings. A leadership transfer does not wait for the failure timeout. */
+  @Test
   void aPlannedHandOverTakesLessThanASecond() {
     Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -127,7 +135,11 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // replicas that told each other of a leader that none of them heard kept it alive for ever
+  /**
+   * Regression test: followers relayed each other's reports of leader contact, so they never
+   * detected the failure.
+   */
+  @Test
   void aSuccessorThatIsFrozenIsNoticed() {
     Bucketful b = Bucketful.start(5);
     Scenario s = b.scenario();
@@ -136,12 +148,16 @@ final class S3StoriesTest {
     s.pause(frozen);
     b.transfer(frozen);
     s.until(() -> !old.isLeader(), SOON, "the leader has sealed its epoch");
-    s.until(() -> s.cluster().leader() != null, SOON, "somebody takes over");
+    s.until(() -> s.cluster().leader() != null, SOON, "another replica takes over");
     s.await(s.client(1).put(1, 11));
     s.check();
   }
 
-  @Test // a follower showed what its leader did not know of, as a linearizable read
+  /**
+   * Regression test: a linearizable follower read exposed an entry that the leader had not
+   * committed yet.
+   */
+  @Test
   void withoutTheBarrierFollowersServeNoLinearizableReads() {
     S3Config config =
         Bucketful.config()
@@ -153,7 +169,7 @@ final class S3StoriesTest {
     Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
     Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
     final Pending first = s.client(1).put(1, 11);
-    s.until(write::holds, SOON, "the slot is on its way");
+    s.until(write::holds, SOON, "the write is in flight");
     write.releaseSilently();
     for (int i = 0; i < 20; i++) {
       s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
@@ -163,7 +179,7 @@ final class S3StoriesTest {
         .as("a follower is ahead of the leader")
         .isGreaterThan(2 * leader.commitSlot());
     for (int client = 2; client < 8; client++) {
-      s.await(s.client(client).get(1)); // of the followers' clients too
+      s.await(s.client(client).get(1)); // includes the followers' clients
     }
     s.await(s.client(1).get(1));
     readBack.release();
@@ -171,7 +187,8 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // nobody leads before the lease is over, and nobody takes that for a failure
+  /** A new leader that is waiting for the old lease to expire must not be suspected. */
+  @Test
   void waitingForALeaseIsNoSilence() {
     Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofSeconds(2)), StoreOptions.CALM);
     Scenario s = b.scenario();
@@ -182,7 +199,8 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // disks are caches: all of them may be lost at once
+  /** Local disks are only caches, so losing all of them at once loses no data. */
+  @Test
   void allDisksAreLost() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -191,14 +209,15 @@ final class S3StoriesTest {
     s.puts(1, 5, 10);
     s.happens("wipe n1+n2+n3 for 100ms");
     s.run(Duration.ofMillis(200));
-    s.until(() -> s.cluster().leader() != null, SOON, "somebody leads again");
+    s.until(() -> s.cluster().leader() != null, SOON, "a leader is elected");
     Pending read = s.client(1).get(5);
     s.await(read);
     assertThat(read.value()).isEqualTo(1_005);
     s.check();
   }
 
-  @Test // a store that nobody reaches stops the group, and nothing else
+  /** A store outage only pauses the group. */
+  @Test
   void theStoreIsGoneForAWhile() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();
@@ -210,8 +229,11 @@ final class S3StoriesTest {
     s.check();
   }
 
-  @Test // one replica does not reach the store: it follows by push; a leader that does not, gives
-  // way
+  /**
+   * A leader that cannot reach the store is replaced, and then follows through the new leader's
+   * pushes.
+   */
+  @Test
   void theLeaderLosesTheStore() {
     Bucketful b = Bucketful.start(3);
     Scenario s = b.scenario();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store that is in trouble is so for all replicas: nobody would lead better than the leader. */
+/** A degraded store affects all replicas equally, so it must not cause a leader change. */
 @Tag("full")
 final class NeedlessTakeoverTest {
   private static final String[] TROUBLES = {
@@ -25,7 +25,7 @@ final class NeedlessTakeoverTest {
     "store-throttle by 5"
   };
 
-  /** Two troubles at a time for most of an hour, with the settings that ship. */
+  /** Injects two store faults at a time for most of an hour, with the default settings. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void theLeaderStaysForAnHourOfThrottlingSlowAndLostAnswers(long seed) {

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole groups under seeded faults. A seed that fails here becomes a story before it is mended. */
+/**
+ * Simulates groups under seeded random faults. Turn a failing seed into a scripted scenario before
+ * fixing the bug.
+ */
 final class S3SeedsTest implements SwarmContract {
   private static final Simulation SWARM =
       Simulation.of(S3Worlds.swarm()).time(Duration.ofSeconds(10));
@@ -57,8 +60,8 @@ final class S3SeedsTest implements SwarmContract {
     return RARE;
   }
 
-  // 208: pushes overtook a snapshot that was being downloaded. 1189: a snapshot taken meanwhile
-  // discarded what had been read of it.
+  // Replays seeds that found bugs. In 208, pushed entries overtook a snapshot download. In 1189, a
+  // local snapshot discarded a partial download.
   @ParameterizedTest
   @ValueSource(longs = {208, 1189})
   void seedsThatOnceFailed(long seed) {

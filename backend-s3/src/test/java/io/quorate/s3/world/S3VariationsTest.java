@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 final class S3VariationsTest {
-  /** Every drawn configuration is legal (its records check), and the odd ends are all met. */
+  /** Generated configurations must pass validation and cover the extremes of each range. */
   @Test
   void reachesTheOddEnds() {
     TreeSet<Integer> windows = new TreeSet<>();

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Groups of S3 replicas in random worlds. */
+/** Randomized simulations of S3 groups. */
 @NullMarked
 package io.quorate.s3.world;
 

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Another JVM that does something with a data directory until it is killed. */
+/** A child JVM that uses a data directory until it is killed. */
 public final class Child implements AutoCloseable {
   private final Process process;
   private final BufferedReader out;
@@ -22,15 +22,14 @@ public final class Child implements AutoCloseable {
     this.out = process.inputReader(StandardCharsets.UTF_8);
   }
 
-  /** Starts a JVM. */
   public static Child start(Class<?> main, String... arguments) throws IOException {
     return start(List.of(), main, arguments);
   }
 
   /**
-   * Starts a JVM.
+   * Starts a JVM through a wrapper command.
    *
-   * @param before command that runs it, with its arguments
+   * @param before the wrapper command and its arguments
    */
   static Child start(List<String> before, Class<?> main, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(before);
@@ -48,7 +47,7 @@ public final class Child implements AutoCloseable {
     return new Child(new ProcessBuilder(command).start());
   }
 
-  /** Next line that it prints; null at its end. */
+  /** Returns the next line of output, or null at the end of the stream. */
   public @Nullable String line() throws IOException {
     return out.readLine();
   }
@@ -57,14 +56,14 @@ public final class Child implements AutoCloseable {
     return process.pid();
   }
 
-  /** Ends it as kill -9 does, and waits until it is gone. */
+  /** Kills the process with SIGKILL and waits for it to exit. */
   public void kill() {
-    // Not destroyForcibly of the process itself: that also closes the pipe and what is in it.
+    // Process.destroyForcibly would also close the pipe and discard unread output.
     process.toHandle().destroyForcibly();
     process.onExit().join();
   }
 
-  /** What it wrote to standard error; waits for its end. */
+  /** Waits for the process to exit and returns its standard error. */
   String errors() throws IOException {
     try (InputStream errors = process.getErrorStream()) {
       String text = new String(errors.readAllBytes(), StandardCharsets.UTF_8);
@@ -79,21 +78,18 @@ public final class Child implements AutoCloseable {
     out.close();
   }
 
-  /** Opens a directory and holds it. */
+  /** Opens a data directory and holds its lock. */
   static final class HoldDirectory {
     public static void main(String[] arguments) throws IOException {
       DataDirectory.open(Path.of(arguments[0]), Disks.GROUP, Disks.NODE);
       System.out.println("open");
       while (System.in.read() >= 0) {
-        // Until killed.
+        // Block until killed.
       }
     }
   }
 
-  /**
-   * Goes on with the log in a directory, group by group, and prints each as soon as it counts as
-   * durable.
-   */
+  /** Appends write groups to the log and prints each one as soon as it is durable. */
   static final class WriteUntilKilled {
     public static void main(String[] arguments) {
       long groups = Long.parseLong(arguments[1]);

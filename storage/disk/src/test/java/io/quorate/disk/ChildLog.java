@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a child process writes: groups that are numbered in the hard state, with entries, now and
- * then a truncated end and a dropped beginning.
+ * Generates the child process's writes: appends with occasional suffix and prefix truncations. The
+ * hard state holds the number of each write group.
  */
 final class ChildLog {
   private final List<Entry> entries = new ArrayList<>();
@@ -30,7 +30,7 @@ final class ChildLog {
     group = group(state);
   }
 
-  /** Number of the last group in a recovered log. */
+  /** Returns the number of the last write group in a recovered log. */
   static long group(DurableState state) {
     byte[] hardState = state.hardState();
     return hardState == null ? 0 : Bytes.getLong(hardState, 0);
@@ -77,7 +77,7 @@ final class ChildLog {
     return entries.isEmpty() ? base.hash() : entries.getLast().hash();
   }
 
-  /** Group, base, end and hash of the log: equal texts mean equal logs. */
+  /** Returns the log's write group, base, last slot and hash. Equal strings imply equal logs. */
   String describe() {
     return group + " " + base.slot() + " " + lastSlot() + " " + lastHash();
   }

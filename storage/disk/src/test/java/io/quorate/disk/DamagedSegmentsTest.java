@@ -27,7 +27,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is particular to segment files: damage to their groups, and files that come and go. */
+/** Tests corruption, loss and recycling of segment files. */
 final class DamagedSegmentsTest extends LogScene {
 
   private Path logFolder() {
@@ -47,7 +47,10 @@ final class DamagedSegmentsTest extends LogScene {
     return text.toString();
   }
 
-  /** Damage is damage where a later group, or the marker, proves that the group was synced. */
+  /**
+   * Bad data is corruption, not a torn write, if a later write group or the sync marker proves that
+   * it was synced.
+   */
   @Test
   void aFlippedBitMakesItsEntryFaulty() throws IOException {
     for (long slot : new long[] {1, 8, 20}) {
@@ -85,7 +88,9 @@ final class DamagedSegmentsTest extends LogScene {
     }
   }
 
-  /** Earlier releases wrote names in digits of the machine's language; later files are in ours. */
+  /**
+   * Earlier releases used the default locale's digits in file names, while newer files use ASCII.
+   */
   @Test
   void namesInOtherDigitsAreTheNumbersThatTheyMean() throws IOException {
     writeGroupsAndDie(300, 200);
@@ -98,7 +103,7 @@ final class DamagedSegmentsTest extends LogScene {
     assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(300, true, 300));
   }
 
-  /** Where the environment names no language, Java reads no letter beyond ASCII. */
+  /** Without a locale in the environment, Java cannot decode non-ASCII file names. */
   @Test
   void aNameThatCannotBeReadIsRefused() throws IOException {
     writeGroupsAndDie(20, 200);
@@ -136,7 +141,10 @@ final class DamagedSegmentsTest extends LogScene {
     assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
   }
 
-  /** A power loss may take back a marker that was not synced; later groups speak for the rest. */
+  /**
+   * A power loss may roll back the sync marker. Later write groups still prove that earlier ones
+   * were synced.
+   */
   @Test
   void anOldMarkerHidesNothingThatALaterGroupProves() throws IOException {
     byte[] old;
@@ -162,7 +170,7 @@ final class DamagedSegmentsTest extends LogScene {
       SegmentDamage.flipFrame(logFolder(), Long.MAX_VALUE, slot, 130);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
     }
-    // Of the last one nobody knows that it was ever acknowledged.
+    // Nothing proves that the last write group was acknowledged, so it is treated as torn.
     DurableFiles.delete(path);
     path = Disks.copy(sound);
     SegmentDamage.flipFrame(logFolder(), Long.MAX_VALUE, 301, 130);
@@ -195,7 +203,7 @@ final class DamagedSegmentsTest extends LogScene {
     path = sound;
   }
 
-  /** Files that a crash has given back their names, although the log had forgotten them. */
+  /** A crash can undo the rename of a recycled segment, so that an obsolete file reappears. */
   @Test
   void aForgottenFileThatComesBackIsHarmless() throws IOException {
     Path old;
@@ -247,7 +255,7 @@ final class DamagedSegmentsTest extends LogScene {
     assertThat(inspected()).contains("sound: slots 1152 to 1201");
   }
 
-  /** The end of the log at every byte: a group counts if all of it is there. */
+  /** Truncates the last write group at various offsets. Only a complete group may be recovered. */
   @Test
   void aGroupThatIsCutShortWasNeverWritten() throws IOException {
     Path before;
@@ -281,7 +289,7 @@ final class DamagedSegmentsTest extends LogScene {
     DurableFiles.delete(before);
   }
 
-  /** What a torn group left is not there when a shorter one is written in its place. */
+  /** The remains of a torn write must not reappear after a shorter write at the same offset. */
   @Test
   void theRemainsOfATornGroupDoNotOutliveIt() throws IOException {
     writeGroupsAndDie(5, 100);
@@ -305,7 +313,7 @@ final class DamagedSegmentsTest extends LogScene {
     byte[] bytes = Files.readAllBytes(last);
     Arrays.fill(bytes, 100, bytes.length, (byte) 0);
     Files.write(last, bytes);
-    // All groups of the last segment are gone; the marker knows that they were synced.
+    // The last segment's write groups are lost, but the marker records that they were synced.
     Found found = reopen();
     assertThat(found.certain()).isFalse();
     assertThat(found.hardState()).isEqualTo(hardState(300));
@@ -362,8 +370,8 @@ final class DamagedSegmentsTest extends LogScene {
   }
 
   /**
-   * Bytes that are wrong anywhere: the log is refused, or its end is uncertain, or it is what was
-   * written, as far as it is not known to be faulty. The hard state is never another one.
+   * After random corruption, recovery must fail, report an uncertain head, or return the original
+   * entries except those marked faulty. It must never return a wrong hard state.
    */
   @Test
   void wrongBytesAnywhereAreNeverTakenForTheLog() throws IOException {
@@ -424,7 +432,7 @@ final class DamagedSegmentsTest extends LogScene {
     DurableFiles.delete(left);
   }
 
-  /** A few single bits, or a run of bytes like a bad sector. */
+  /** Flips a few bits, or overwrites 512 bytes to simulate a bad sector. */
   private void damage(Random random) throws IOException {
     List<Path> files = segments();
     for (int i = random.nextInt(3); i >= 0; i--) {

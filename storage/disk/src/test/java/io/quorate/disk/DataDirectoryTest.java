@@ -66,7 +66,7 @@ final class DataDirectoryTest {
     try (DataDirectory again = DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "raft")) {
       assertThat(again.identity().backend()).isEqualTo("raft");
     }
-    // Whoever only looks, and directories that do not say who made them, are let in.
+    // The check is skipped if the caller or the directory specifies no backend.
     open().close();
   }
 
@@ -76,7 +76,7 @@ final class DataDirectoryTest {
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("already in use by this process");
-    // Also by another name, and the refusal has not released the lock of the first.
+    // An equivalent path is rejected too, and the failed open has not released the lock.
     Path detour = path().resolve("..").resolve("n1");
     assertThatThrownBy(() -> DataDirectory.open(detour, Disks.GROUP, Disks.NODE))
         .isInstanceOf(StorageFault.class);

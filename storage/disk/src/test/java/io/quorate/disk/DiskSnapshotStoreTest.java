@@ -23,7 +23,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is particular to snapshots in files; what every store owes is in the contract suite. */
+/**
+ * Tests file-specific snapshot behavior. The contract suite covers the behavior common to all
+ * stores.
+ */
 final class DiskSnapshotStoreTest {
   private static final int MEBIBYTE = SnapshotFile.BLOCK_BYTES;
 
@@ -95,7 +98,7 @@ final class DiskSnapshotStoreTest {
       assertThat(at).isEqualTo(1_600_000);
     }
     try (DiskStorage storage = open()) {
-      // The sender does not know of the restart and sends what it thinks is next.
+      // The sender is unaware of the restart and continues at its previous offset.
       byte[] chunk = Arrays.copyOfRange(content, 1_600_000, 1_700_000);
       assertThat(storage.snapshots().receive(remote, 1_600_000, chunk)).isEqualTo(MEBIBYTE);
       byte[] rest = Arrays.copyOfRange(content, MEBIBYTE, content.length);
@@ -107,7 +110,7 @@ final class DiskSnapshotStoreTest {
     }
   }
 
-  /** The sync for them may have failed, and then they are in memory, but not on the disk. */
+  /** If the last fsync failed, its blocks may exist only in the page cache. */
   @Test
   void theBlocksOfTheLastSyncAreWrittenAgainAfterARestart() throws IOException {
     for (int blocks : new int[] {1, 8, 11}) {
@@ -164,7 +167,8 @@ final class DiskSnapshotStoreTest {
     }
   }
 
-  @Test // a start restores the newest one, which takes long enough once
+  /** Startup already reads the latest snapshot to restore it, and a second pass would be slow. */
+  @Test
   void whatWasReadToItsEndIsNotReadAgain() throws IOException {
     SnapshotRef older;
     SnapshotRef newer;
@@ -181,7 +185,7 @@ final class DiskSnapshotStoreTest {
       Disks.flip(file(newer), 20);
       Disks.flip(file(older), 20);
       assertThat(storage.snapshots().list())
-          .as("only the other one was read")
+          .as("only the older snapshot is verified")
           .containsExactly(newer);
     }
     try (DiskStorage storage = open()) {

@@ -32,7 +32,7 @@ import java.util.ServiceLoader;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Real directories under the contract suites, and the means to damage them. */
+/** Test fixtures that create, copy and corrupt real data directories. */
 final class Disks {
   static final GroupId GROUP = GroupId.of("orders");
   static final NodeId NODE = NodeId.of("n1");
@@ -56,8 +56,8 @@ final class Disks {
   }
 
   /**
-   * What a process finds after its predecessor was killed at this moment. RocksDB may move files
-   * behind our back: only a copy during which nothing changed is one of a single moment.
+   * Copies a directory as a killed process would leave it. RocksDB may move files in the
+   * background, so the copy is retried until nothing changes during it.
    */
   static Path copy(Path from) throws IOException {
     for (; ; ) {
@@ -78,7 +78,7 @@ final class Disks {
       try {
         Files.copy(file.toPath(), target);
       } catch (NoSuchFileException gone) {
-        // The listings will differ.
+        // The caller detects the change and retries.
       }
     }
   }
@@ -112,7 +112,7 @@ final class Disks {
     return filesBelow(path.toFile()).stream().mapToLong(File::length).sum();
   }
 
-  /** Files below a directory whose names end so, ascending. */
+  /** Recursively lists the files with the given suffix, sorted by name. */
   static List<Path> files(Path path, String ending) {
     return filesBelow(path.toFile()).stream()
         .map(File::toPath)
@@ -126,7 +126,7 @@ final class Disks {
     Files.write(file, bytes);
   }
 
-  /** Where bytes stand in a file; −1 if they do not. */
+  /** Returns the offset of the bytes in a file, or -1 if they are not found. */
   static int find(Path file, byte[] bytes) throws IOException {
     byte[] content = Files.readAllBytes(file);
     for (int at = 0; at + bytes.length <= content.length; at++) {
@@ -141,7 +141,7 @@ final class Disks {
     return -1;
   }
 
-  /** Ordinal of the last change that the marker knows to be synced. */
+  /** Returns the last synced sequence number according to the sync marker. */
   static long claimed(Path path) throws IOException {
     SyncMarker.Claim claim = SyncMarker.read(path.resolve("marker"));
     return claim == null ? 0 : claim.sequence();
@@ -164,7 +164,7 @@ final class Disks {
       return new Opened(Disks.open(path, kind));
     }
 
-    /** With what a torn group leaves, where it would stand. */
+    /** Returns a crash image. A segment log also gets a torn write at its end. */
     @Override
     public Optional<LogDisk> crashCopy() throws IOException {
       Path crashed = copy(path);
@@ -179,7 +179,10 @@ final class Disks {
       return 1;
     }
 
-    /** Below RocksDB's own checksums, so that those of the entry are what must find it. */
+    /**
+     * Keeps RocksDB's checksums valid, so that only the entry's own checksums can detect the
+     * corruption.
+     */
     @Override
     public boolean corrupt(long slot, int offset) throws IOException {
       if (kind == LogKind.SEGMENTS) {
@@ -309,7 +312,7 @@ final class Disks {
     }
   }
 
-  /** A log store that takes its directory with it. */
+  /** A log store that also closes its data directory. */
   private record Opened(DiskStorage storage) implements LogStore {
     @Override
     public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {

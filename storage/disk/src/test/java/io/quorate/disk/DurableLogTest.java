@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a log on a real disk owes beside the contract, in each kind of files. */
+/** Tests disk-specific log behavior that the contract suite does not cover, for each log format. */
 class DurableLogTest {
 
   @TempDir Path temporary;
@@ -58,7 +58,7 @@ class DurableLogTest {
 
       store.write(List.of(log.append(List.of())));
       assertThat(meter.groups()).isEqualTo(1);
-      // A vote is worth a second copy on the disk, in the marker.
+      // A hard state change, such as a vote, is also synced to the marker.
       long markerSyncs = meter.markerSyncs();
       store.write(List.of(log.write(new byte[] {1}, 0, null, List.of())));
       assertThat(meter.syncs() - meter.markerSyncs()).isEqualTo(2);

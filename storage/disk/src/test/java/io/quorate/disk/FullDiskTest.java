@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A disk of 12 MiB fills up, for real: a file system in memory that only the child process sees.
- * Where nobody may mount one there is nothing to try.
+ * Fills a 12 MiB tmpfs that is private to a child process. The tests are skipped if mounting is not
+ * permitted.
  */
 final class FullDiskTest {
   private static final List<String> ON_SMALL_DISK =
@@ -73,7 +73,7 @@ final class FullDiskTest {
         disk.resolve("n1"), Disks.GROUP, Disks.NODE, LogOptions.DEFAULT.withKind(kind));
   }
 
-  /** Writes as commands do, until there is no room for more of them. */
+  /** Appends entries until the log reports low disk space, and returns their count. */
   static int writeWhileThereIsRoom(DurableLog store, LogFixture log) {
     int written = 0;
     while (store.room().level() == Level.ENOUGH) {
@@ -99,7 +99,7 @@ final class FullDiskTest {
     store.write(List.of(log.write(new byte[] {(byte) term}, 0, null, List.of())));
   }
 
-  /** See the test of this name. */
+  /** Child process that checks that votes can still be written on a full disk. */
   static final class Segments {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
@@ -112,7 +112,7 @@ final class FullDiskTest {
         assertThat(storage.log().room().text())
             .contains("the disk of " + disk.resolve("n1") + " is full", "free some space");
 
-        filler = fill(disk); // somebody else takes what was left
+        filler = fill(disk); // simulates another process filling the disk
         for (int term = 1; term <= 100; term++) {
           vote(storage.log(), log, term);
         }
@@ -121,7 +121,7 @@ final class FullDiskTest {
         assertThatThrownBy(() -> storage.log().write(List.of(large)))
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("is full; free some space");
-        vote(storage.log(), log, 101); // that write left nothing behind
+        vote(storage.log(), log, 101); // the log is usable after the rejected write
       }
       try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
         DurableState found = storage.log().recover(null, 1);
@@ -138,7 +138,7 @@ final class FullDiskTest {
     }
   }
 
-  /** See the test of this name. */
+  /** Child process that checks the cleanup of a snapshot that does not fit. */
   static final class Snapshots {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
@@ -153,7 +153,7 @@ final class FullDiskTest {
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("the disk is full; free some space");
         assertThat(Disks.files(disk.resolve("n1/snapshots"), "")).isEmpty();
-        vote(storage.log(), log, 1); // it was given up before the log had no room
+        vote(storage.log(), log, 1); // the snapshot was aborted before it filled the disk
         assertThat(storage.log().room().level()).isEqualTo(Level.ENOUGH);
 
         storage.snapshots().save(log.snapshotDraft(1), out -> out.write(new byte[3 << 20]));

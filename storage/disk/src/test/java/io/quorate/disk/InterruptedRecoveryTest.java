@@ -17,7 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A loss is still reported if the process dies during the start that finds it. */
+/**
+ * Tests that data loss is still reported if the process crashes during the recovery that detects
+ * it.
+ */
 final class InterruptedRecoveryTest {
   private static final int SERIAL_OFFSET = 8;
 
@@ -94,7 +97,7 @@ final class InterruptedRecoveryTest {
     }
   }
 
-  /** Leaves the marker as a crash during its last write would. */
+  /** Simulates a crash during the last write to the sync marker. */
   private static void tearNewestRecord(Path marker) throws IOException {
     byte[] bytes = Files.readAllBytes(marker);
     int second = bytes.length / 2;

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that writes is killed, again and again: nothing that it had announced is missing. */
+/** Repeatedly kills a writing process and checks that no acknowledged write is lost. */
 class KilledProcessTest {
   private static final String MANY = "1000000";
 
@@ -54,7 +54,7 @@ class KilledProcessTest {
         last = child.line();
       }
       child.kill();
-      // What it printed before it died counts, whether we had read it or not.
+      // Every line printed before the kill is an acknowledgement, including unread ones.
       for (String line = child.line(); line != null; line = child.line()) {
         last = line.matches("\\d+ \\d+ \\d+ [0-9a-f]{32}") ? line : last;
       }
@@ -72,14 +72,14 @@ class KilledProcessTest {
     }
   }
 
-  /** The largest file that the process may write stands in for a full disk. */
+  /** Simulates a full disk with a file size limit. */
   @Test
   void aFullDiskStopsTheStoreAndLosesNothing() throws IOException {
     Path path = temporary.resolve("n1");
     List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
-    // A small segment is never too large: a group must be, which gets one of its own.
+    // Small segments stay below the limit, so use writes that need a larger segment of their own.
     String payloadBytes = kind() == LogKind.SEGMENTS ? "150000" : "30000";
-    // Unpacks the native library, which is larger than that.
+    // Extract the native library now, because it exceeds the file size limit.
     recover(path);
     String announced = "";
     try (Child child =

@@ -68,7 +68,7 @@ class LogInspectorTest {
         .contains("sync marker: write group 2, slot 45; the log ends at write group 2")
         .contains("snapshot " + snapshot.id() + " slot 20 ");
     assertThat(found.text().lines().filter(line -> line.startsWith("slot "))).hasSize(25);
-    // Looking changes nothing.
+    // Inspection must not modify the log.
     assertThat(Disks.size(path.resolve("log"))).isEqualTo(before);
     assertThat(inspect()).isEqualTo(found);
   }

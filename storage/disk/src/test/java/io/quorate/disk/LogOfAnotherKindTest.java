@@ -19,7 +19,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This module's own class path has no RocksDB. */
+/** Tests the errors for a RocksDB log when RocksDB is not on the class path, as in this module. */
 final class LogOfAnotherKindTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final NodeId NODE = NodeId.of("n1");
@@ -37,7 +37,7 @@ final class LogOfAnotherKindTest {
         + "io.quorate:quorate-storage-rocksdb";
   }
 
-  /** A replica's folder as a release wrote it. */
+  /** Extracts a data directory written by an earlier release. */
   private void unpackReplica() throws IOException {
     Path released =
         Path.of(System.getProperty("quorate.root"), "testing/integration/released/99c6f1c");

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A directory whose process dies, and what is found in it; in what files the log is kept. */
+/** Base class for tests that crash a log and check the recovered state. */
 abstract class LogScene {
   final LogFixture log = LogFixture.empty();
   Path path;
@@ -35,7 +35,7 @@ abstract class LogScene {
     DurableFiles.delete(path);
   }
 
-  /** Each group one entry and a hard state that tells the group; killed, not closed. */
+  /** Writes groups of one entry and a numbered hard state, then simulates a kill. */
   void writeGroupsAndDie(int groups, int payloadBytes) throws IOException {
     Path left;
     try (DiskStorage storage = open()) {
@@ -78,7 +78,9 @@ abstract class LogScene {
     }
   }
 
-  /** What a protocol writes as soon as it is told that the end of its log may be lost. */
+  /**
+   * Writes a hard state, as a protocol does when it learns that the tail of its log may be lost.
+   */
   void writeHardState(int group) {
     try (DiskStorage storage = open()) {
       storage.log().recover(null, 1);

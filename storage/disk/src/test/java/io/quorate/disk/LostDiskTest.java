@@ -17,7 +17,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of a replica whose disk is lost is made as a whole, or no replica starts on it. */
+/**
+ * Tests that a replica cannot start until its lost data directory has been completely recreated.
+ */
 final class LostDiskTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final NodeId NODE = NodeId.of("n1");

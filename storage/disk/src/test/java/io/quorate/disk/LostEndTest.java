@@ -19,10 +19,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A log whose end is torn or lost, or whose marker is, in each kind of files. */
+/** Tests recovery from a torn or lost log tail or sync marker, for each log format. */
 class LostEndTest extends LogScene {
 
-  /** The file at whose end the log goes on. */
+  /** Returns the file that the log currently appends to. */
   private Path newest() throws IOException {
     String ending = kind() == LogKind.SEGMENTS ? ".segment" : ".log";
     List<Path> logs = Disks.files(path.resolve("log"), ending);
@@ -56,7 +56,7 @@ class LostEndTest extends LogScene {
     byte[] bytes = Files.readAllBytes(wal);
     int frame = Disks.find(wal, log.entry(20).frame());
     int next = Disks.find(wal, log.entry(19).frame());
-    // What group 21 could have left: its beginning, then zeros or rubbish.
+    // Simulate a torn write of group 21: a partial record followed by zeros or garbage.
     int end =
         kind() == LogKind.SEGMENTS
             ? (int) SegmentDamage.endOf(path.resolve("log"), 20)
@@ -79,12 +79,12 @@ class LostEndTest extends LogScene {
     Found found = reopen();
     assertThat(found.entries()).isEqualTo(15);
     assertThat(found.certain()).isFalse();
-    // Votes are not forgotten with the entries: the marker has them.
+    // The vote survives the loss, because the marker has a copy of the hard state.
     assertThat(found.hardState()).isEqualTo(hardState(20));
 
-    // A restart proves nothing.
+    // The head stays uncertain after a restart.
     assertThat(reopen().certain()).isFalse();
-    // Neither does a log that is as long again: the marker may be older than what was lost.
+    // Regaining the old length is not enough, because the marker may predate the lost writes.
     append(16, 20);
     found = reopen();
     assertThat(found.entries()).isEqualTo(20);
@@ -96,7 +96,7 @@ class LostEndTest extends LogScene {
     assertThat(found.hardState()).isEqualTo(hardState(21));
   }
 
-  /** Cuts the newest file off within the group of a slot. */
+  /** Truncates the newest file in the middle of the given slot. */
   private void cutBefore(long slot) throws IOException {
     Path wal = newest();
     int at = Disks.find(wal, log.entry(slot).frame());
@@ -130,7 +130,7 @@ class LostEndTest extends LogScene {
     loseLastGroup();
     Files.delete(path.resolve("marker"));
     assertThat(memory()).isEqualTo(Memory.PROMISES_LOST);
-    assertThat(memory()).as("a restart proves nothing").isEqualTo(Memory.PROMISES_LOST);
+    assertThat(memory()).as("after another restart").isEqualTo(Memory.PROMISES_LOST);
   }
 
   private Memory memory() {
@@ -149,14 +149,16 @@ class LostEndTest extends LogScene {
       long syncs = storage.log().meter().syncs();
       storage.log().write(List.of(note(3)));
       storage.log().write(List.of(note(4), note(2)));
-      assertThat(storage.log().meter().syncs()).as("a note needs no sync").isEqualTo(syncs);
+      assertThat(storage.log().meter().syncs())
+          .as("recording the commit slot needs no sync")
+          .isEqualTo(syncs);
       left = Disks.copy(path);
     }
     DurableFiles.delete(path);
     path = left;
     assertThat(committed()).isEqualTo(4);
     append(6, 6);
-    assertThat(committed()).as("no write forgets it").isEqualTo(4);
+    assertThat(committed()).as("commit slot after a later write").isEqualTo(4);
   }
 
   private static DurableWrite note(long committed) {
@@ -214,7 +216,7 @@ class LostEndTest extends LogScene {
         .hasMessageContaining("belongs to another data directory");
   }
 
-  /** The truncation was synced, then lost: what it removed does not come back. */
+  /** If a synced truncation is lost, the truncated entries must not reappear. */
   @Test
   void aLostTruncationIsMadeGood() throws IOException {
     Path left;
@@ -232,7 +234,7 @@ class LostEndTest extends LogScene {
     assertThat(reopen()).usingRecursiveComparison().isEqualTo(new Found(7, true, hardState(2)));
   }
 
-  /** The end was replaced and the replacement lost: neither version may pass for certain. */
+  /** If a write that replaced the tail is lost, the old tail must not be reported as certain. */
   @Test
   void aLostReplacementOfTheEndIsUncertain() throws IOException {
     Path left;
@@ -253,8 +255,8 @@ class LostEndTest extends LogScene {
   }
 
   /**
-   * After a failed sync the marker that is found may stand in memory alone: once the log is open,
-   * another record says the same.
+   * After a failed fsync, the marker may exist only in the page cache. Opening the log therefore
+   * writes it again.
    */
   @Test
   void aMarkerIsWrittenAnewWhenTheLogIsOpened() throws IOException {

@@ -6,7 +6,7 @@ import io.quorate.sim.contract.LogDisk;
 import io.quorate.sim.contract.LogStoreContract;
 import java.io.IOException;
 
-/** Also with what a torn group leaves behind the end, in every copy of a crashed disk. */
+/** Runs the log store contract on segment files, adding a torn write to every crash image. */
 final class SegmentedLogContractTest extends LogStoreContract {
   @Override
   public LogDisk disk() throws IOException {

@@ -32,7 +32,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Bytes flipped, cut off and lost in real files, and what the store makes of them. */
+/** Tests recovery of a RocksDB log from corrupt, truncated and missing files. */
 final class DamagedLogTest extends LogScene {
   @Override
   LogKind kind() {
@@ -68,7 +68,10 @@ final class DamagedLogTest extends LogScene {
     assertThat(found.hardState()).isEqualTo(hardState(20));
   }
 
-  /** A power loss may take back a marker that was not synced; the log then speaks for itself. */
+  /**
+   * A power loss may roll back the sync marker. Later records in the write-ahead log then reveal
+   * the corruption.
+   */
   @Test
   void aFlippedBitInTheMiddleIsNoticedWithAnOldMarker() throws IOException {
     Path left;
@@ -110,7 +113,7 @@ final class DamagedLogTest extends LogScene {
     assertThat(found.hardState()).isEqualTo(hardState(20));
   }
 
-  /** Entries of some kilobytes in table files of their own; nothing is left in the memtables. */
+  /** Writes 300 entries of 2 KB each and flushes them all to table files. */
   private void writeTableFiles() throws IOException {
     try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
@@ -128,13 +131,15 @@ final class DamagedLogTest extends LogScene {
       try {
         table = Disks.find(file, bytes) >= 0 ? file : table;
       } catch (NoSuchFileException gone) {
-        // Whatever stood there stands in another one.
+        // A compaction moved the data to another file.
       }
     }
     Disks.flip(table, Disks.find(table, bytes) + offset);
   }
 
-  /** An entry's own header has the same bytes as its copy, but stands before the body. */
+  /**
+   * Corrupts a header copy. Skips the file with the entry itself, whose header has the same bytes.
+   */
   private void flipCopyOfHeader(long slot) throws IOException {
     byte[] copy = EntryHeader.copyOf(log.entry(slot));
     for (Path file : Disks.files(path, ".sst")) {
@@ -157,7 +162,7 @@ final class DamagedLogTest extends LogScene {
           catchThrowableOfType(
               DamagedEntries.class, () -> storage.log().read(100, 250, Integer.MAX_VALUE));
       assertThat(damage).hasMessageContaining(path.toString());
-      // A damaged block takes its neighbours with it, and no more.
+      // Corruption affects only the entries in the same block.
       assertThat(damage.slots()).contains(faulty(150)).hasSizeBetween(1, 40);
       assertThat(damage.before()).hasSize((int) (damage.slots().getFirst().slot() - 100));
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(damage.slots()))));
@@ -166,7 +171,7 @@ final class DamagedLogTest extends LogScene {
     assertThat(reopen().entries()).isEqualTo(300);
   }
 
-  /** Blocks at both ends and in the middle; the log lives on around what is damaged. */
+  /** Corrupts blocks at both ends and in the middle. The rest of the log must stay usable. */
   @Test
   void damagedBlocksAreFaultyAndMended() throws IOException {
     writeTableFiles();
@@ -184,7 +189,7 @@ final class DamagedLogTest extends LogScene {
       for (FaultySlot faulty : found) {
         assertThat(faulty).isEqualTo(faulty(faulty.slot()));
       }
-      // It goes on before anything is mended.
+      // Appends succeed even before the repair.
       storage.log().write(List.of(log.append(log.random(1, 100, 2000))));
     }
     assertThat(recoveredFaulty()).isEqualTo(found);
@@ -240,7 +245,7 @@ final class DamagedLogTest extends LogScene {
         .hasMessageContaining("leave this replica stopped");
   }
 
-  /** What a release without copies of headers has left gets them when it is opened. */
+  /** Logs from earlier releases have no header copies, so recovery adds them. */
   @Test
   void aLogWithoutCopiesOfHeadersGetsThem() throws Exception {
     writeTableFiles();
@@ -275,7 +280,7 @@ final class DamagedLogTest extends LogScene {
     }
   }
 
-  /** Log files are overwritten: behind the last group stands what an earlier log left there. */
+  /** Write-ahead log files are recycled, so stale records may follow the last write. */
   @Test
   void remainsOfAnOverwrittenLogAreNeitherEntriesNorEvidence() throws IOException {
     byte[] old;
@@ -327,7 +332,7 @@ final class DamagedLogTest extends LogScene {
     return true;
   }
 
-  /** The write-ahead log that holds an entry in one piece; null if none does. */
+  /** Returns the write-ahead log that contains the unfragmented entry, or null if there is none. */
   private Path walWith(Path copy, long slot) throws IOException {
     for (Path wal : Disks.files(copy, ".log")) {
       if (Disks.find(wal, log.entry(slot).frame()) >= 0) {

@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is particular to the log in RocksDB. */
+/** Tests log behavior that is specific to RocksDB. */
 final class RocksFilesTest {
   @TempDir Path temporary;
 
@@ -36,7 +36,7 @@ final class RocksFilesTest {
       }
       long grown = Disks.size(temporary.resolve("log"));
       assertThat(grown).isGreaterThan(9L << 20);
-      // What is still on its way below level 0 goes with a later truncation.
+      // Files that are still in level 0 are dropped only by a later truncation.
       long base = 480;
       do {
         LogBase next = log.baseAt(base);
@@ -62,8 +62,8 @@ final class RocksFilesTest {
   }
 
   /**
-   * After a failed sync the end of the write-ahead log, or of the manifest, may stand in memory
-   * alone, and a later sync would not write it: neither is needed once the log is open.
+   * After a failed fsync, the tail of the write-ahead log or manifest may exist only in the page
+   * cache, where no later sync flushes it. The reopened log must not depend on either file.
    */
   @Test
   void whatIsReadWhenTheLogIsOpenedIsWrittenToNewFiles() throws IOException {

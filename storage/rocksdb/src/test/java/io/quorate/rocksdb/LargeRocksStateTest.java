@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A state of as many mebibytes as {@code quorate.test.mebibytes} says is changed while snapshots of
- * it are written, and each is of its moment. Tells how long changes and captures took, and for how
- * long a thread was stopped that did nothing but look at the clock.
+ * Checks that snapshots of a large state are consistent under concurrent writes. The property
+ * {@code quorate.test.mebibytes} sets the size. Prints write and capture latencies, and the longest
+ * pause of an idle thread for comparison.
  */
 @Tag("slow")
 final class LargeRocksStateTest {
@@ -45,7 +45,7 @@ final class LargeRocksStateTest {
 
   private void put(RocksState state, long key) {
     byte[] value = new byte[VALUE_BYTES];
-    byte[] noise = new byte[VALUE_BYTES / 2]; // the rest is zeros: data of users packs, too
+    byte[] noise = new byte[VALUE_BYTES / 2]; // half zeros, to compress like real data
     random.nextBytes(noise);
     System.arraycopy(noise, 0, value, 0, noise.length);
     long begun = System.nanoTime();
@@ -53,7 +53,7 @@ final class LargeRocksStateTest {
     changes.add(System.nanoTime() - begun);
   }
 
-  /** At the pace of a group: 10,000 changes a second. */
+  /** Writes one key, paced at 10,000 writes per second. */
   private void putInTime(RocksState state) {
     due = Math.max(due + CHANGE_EVERY_NANOS, System.nanoTime() - 1000 * CHANGE_EVERY_NANOS);
     while (System.nanoTime() < due) {
@@ -88,13 +88,13 @@ final class LargeRocksStateTest {
           putInTime(state);
         }
         written.join();
-        say("snapshot written in %d ms; changes meanwhile: %s", millisSince(begun), of(changes));
-        say("the machine stopped a thread for up to %.1f ms", stopped.get() / 1e6);
+        say("snapshot written in %d ms; concurrent writes: %s", millisSince(begun), of(changes));
+        say("longest pause of an idle thread: %.1f ms", stopped.get() / 1e6);
       }
       say("captures: %s", of(captures));
     }
     ended.set(true);
-    restore("n1", snapshot, captured, "from its copy");
+    restore("n1", snapshot, captured, "from the checkpoint");
     restore("n2", snapshot, captured, "from the snapshot");
   }
 

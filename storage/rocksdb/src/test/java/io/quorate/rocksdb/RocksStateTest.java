@@ -24,16 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state machine's state in RocksDB, its snapshots, and the copies that a restart takes. */
+/** Tests RocksDB-backed state, its snapshots and the checkpoints that speed up a restart. */
 final class RocksStateTest {
   private static final long CACHE_BYTES = 1 << 20;
 
-  /** What a snapshot has before its first entry. */
+  /** The size of the snapshot header. */
   private static final int HEAD_BYTES = 40;
 
   @TempDir Path temporary;
 
-  /** With copies of all states, however small. */
+  /** Opens a state that creates checkpoints regardless of its size. */
   private RocksState open(String name) {
     return RocksState.open(temporary.resolve(name), CACHE_BYTES, 0);
   }
@@ -83,7 +83,7 @@ final class RocksStateTest {
       put(state, "b", "");
       state.delete(bytes("c"));
       state.delete(bytes("never there"));
-      state.capture().close(); // leaves a mark, which nobody sees
+      state.capture().close(); // writes the marker key, which must stay hidden
 
       assertThat(state.get(bytes("b"))).isEmpty();
       assertThat(state.get(bytes("c"))).isNull();
@@ -142,7 +142,7 @@ final class RocksStateTest {
     }
     for (int restart = 0; restart < 2; restart++) {
       try (RocksState state = open("a")) {
-        assertThat(entries(state)).isEmpty(); // the log begins anew where there is no snapshot
+        assertThat(entries(state)).isEmpty(); // without a snapshot, the whole log is replayed
         restore(state, Arrays.copyOf(snapshot, HEAD_BYTES));
         assertThat(entries(state)).containsExactly("x=1");
         put(state, "x", "3");
@@ -173,7 +173,7 @@ final class RocksStateTest {
       for (int i = 0; i < 4; i++) {
         put(state, "x", "" + i);
         snapshots.add(written(state.capture()));
-        written(state.capture()); // of the same state: no other copy
+        written(state.capture()); // the state is unchanged, so no new checkpoint
       }
       assertThat(copies("a")).hasSize(2);
       for (int i = 2; i < 4; i++) {
@@ -211,7 +211,7 @@ final class RocksStateTest {
       byte[] snapshot;
       try (SnapshotSource source = state.capture()) {
         put(state, "x", "2");
-        state.capture().close(); // sends the change to the disk before the copy is made
+        state.capture().close(); // flushes the change before the checkpoint is created
         put(state, "x", "3");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         source.writeTo(out);
@@ -257,7 +257,10 @@ final class RocksStateTest {
     }
   }
 
-  /** An exception would pass for the result of a command, which is the same on all replicas. */
+  /**
+   * The failure must be an error. An exception would become the command's result, which must be the
+   * same on all replicas.
+   */
   @Test
   void aClosedStateStopsTheReplica() {
     RocksState state = open("a");

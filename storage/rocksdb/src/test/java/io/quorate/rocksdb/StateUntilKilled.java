@@ -13,8 +13,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.Random;
 
 /**
- * A state that goes on from its last snapshot, changes, and takes the next ones, until it is
- * killed. The number of changes stands in the state.
+ * A child process that restores its last snapshot, then writes and takes snapshots until it is
+ * killed. The state includes the number of changes.
  */
 final class StateUntilKilled {
   private static final byte[] COUNT = {1};
@@ -32,7 +32,7 @@ final class StateUntilKilled {
           Path saving = folder.resolve("saving");
           try (SnapshotSource source = state.capture();
               OutputStream out = Files.newOutputStream(saving)) {
-            change(state, ++count); // beside it
+            change(state, ++count); // modifies the state during the snapshot
             source.writeTo(out);
           }
           Files.move(saving, snapshot(folder), StandardCopyOption.ATOMIC_MOVE);

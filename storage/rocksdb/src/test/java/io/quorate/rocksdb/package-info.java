@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of {@link io.quorate.rocksdb}; those of the log are with its rules. */
+/** Tests for {@link io.quorate.rocksdb}. The log tests are in {@code io.quorate.disk}. */
 @NullMarked
 package io.quorate.rocksdb;
 

@@ -104,7 +104,7 @@ public final class Registry {
       return;
     }
     roster.update(now, out);
-    if (leads && roster.fellSilent(lookedNanos, now)) { // it may have left
+    if (leads && roster.fellSilent(lookedNanos, now)) { // it may have deregistered
       want(true, now, out);
     }
     lookIfDue(now, out);
@@ -252,7 +252,7 @@ public final class Registry {
               Registration.decode(key, view.known().group(), node, object.bytes()), object.etag()));
     } catch (CorruptObject e) {
       out.trace(new Trace.Noted("s3 members", String.valueOf(e.getMessage())));
-      if (node.equals(site.self())) { // to be replaced
+      if (node.equals(site.self())) { // overwrite our own corrupt registration
         found.put(node, new Entry(new Registration(node, "", NOBODY, false), object.etag()));
       }
     }

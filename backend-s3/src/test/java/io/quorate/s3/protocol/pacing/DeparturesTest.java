@@ -8,7 +8,7 @@ import io.quorate.s3.S3Config;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a batch leaves. */
+/** Tests when the leader sends its next batch. */
 final class DeparturesTest {
   private static final long MS = 1_000_000L;
 
@@ -29,7 +29,7 @@ final class DeparturesTest {
   void nobodyIsWaitedForOnceAllWhoWereAnsweredAreBack() {
     Departures departures = departures(4, 20, 0, 1);
     departures.left(0);
-    departures.gathered(30); // these called while the 100 were on their way
+    departures.gathered(30); // submitted while the batch of 100 was in flight
     departures.committed(1, 100, 40 * MS);
     departures.gathered(129);
     assertThat(departures.nextAt(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
@@ -100,11 +100,12 @@ final class DeparturesTest {
     Departures departures = departures(4, 20, 0, 1);
     departures.left(0);
     departures.committed(1, 100, 40 * MS);
-    assertThat(departures.nextAt(false, 0, 0, 40 * MS)).isEqualTo(43 * MS); // 20 µs each, and 1 ms
+    assertThat(departures.nextAt(false, 0, 0, 40 * MS))
+        .isEqualTo(43 * MS); // 20 µs per caller + 1 ms
     assertThat(departures.nextAt(true, 0, 0, 40 * MS)).isLessThanOrEqualTo(40 * MS);
     departures.applied(0, 40 * MS);
     assertThat(departures.nextAt(false, 0, 0, 40 * MS)).isEqualTo(43 * MS);
-    departures.applied(1, 40 * MS + MS / 2); // 0.5 ms for the answers, as much again, and 1 ms
+    departures.applied(1, 40 * MS + MS / 2); // wait twice the 0.5 ms apply time, plus 1 ms
     assertThat(departures.nextAt(false, 0, 0, 41 * MS)).isEqualTo(42 * MS);
     assertThat(departures.nextAt(false, 0, 0, 42 * MS)).isLessThanOrEqualTo(42 * MS);
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Token bucket, window, linger, backoff and the estimate of latencies, each alone. */
+/** Unit tests for the token bucket, in-flight window, linger time, backoff and latency estimate. */
 final class PacingTest {
   private static final long MS = 1_000_000L;
   private static final long SECOND = 1_000 * MS;
@@ -198,7 +198,7 @@ final class PacingTest {
         estimate.add(30 * MS);
       }
       estimate.add(30 * MS);
-      assertThat(estimate.lateNanos()).as("twice what all take").isEqualTo(60 * MS);
+      assertThat(estimate.lateNanos()).as("twice the median").isEqualTo(60 * MS);
     }
 
     @Test

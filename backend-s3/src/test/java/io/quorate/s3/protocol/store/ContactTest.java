@@ -29,7 +29,7 @@ final class ContactTest {
     assertThat(contact.silentSince(200, 10)).isEqualTo(200);
   }
 
-  /** A gateway that lost its store says 503 for ever, and only to those behind it. */
+  /** A gateway that has lost its store returns 503 indefinitely, and only to its own clients. */
   @Test
   void askingForLessLoadCountsForSixTimesAsLongOnly() {
     contact.on(new ObjectResult.Throttled(), 120);

@@ -18,8 +18,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever a log hands out after it was opened is on the disk, though a failed sync before left
- * memory and disk apart, see {@link ForgetfulDisk}.
+ * Tests that all recovered entries are durable, even if a failed fsync left them only in the page
+ * cache. See {@link ForgetfulDisk}.
  */
 final class FailedSyncTest {
 
@@ -30,22 +30,22 @@ final class FailedSyncTest {
       log.write(300);
       log.writeInVain(300);
       log.open(true);
-      assertThat(log.promised).as("memory has it, as Linux does").isEqualTo(2);
+      assertThat(log.promised).as("the entry is still in the page cache").isEqualTo(2);
       log.losePower();
       log.open(true);
     }
   }
 
-  /** The test above is what would notice a log that believes its memory. */
+  /** Verifies that the previous test fails if recovery trusts the page cache. */
   @Test
   void aLogThatOnlySyncsAgainIsNoticed() throws ReflectiveOperationException {
     SourceMutant mutant =
-        SourceMutant.named("sync what was read")
+        SourceMutant.named("sync recovered data without rewriting it")
             .replace(SegmentScan.class, "segment.writeAgain(lastBegin, end);", "");
     assertThat(
             mutant.tell(
                 FailedSyncTest.class, "whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts"))
-        .contains("promised and gone");
+        .contains("acknowledged entries must survive");
   }
 
   @Test
@@ -67,7 +67,10 @@ final class FailedSyncTest {
     }
   }
 
-  /** All of it, in several files: syncs are on from now on, and what was found is promised. */
+  /**
+   * Once fsync is enabled, any recovered entry may be acknowledged, so all existing segments must
+   * be synced.
+   */
   @Test
   void whatWasWrittenWithoutSyncsIsSyncedWhenTheyAreSwitchedOn() throws IOException {
     try (Scene log = new Scene()) {
@@ -113,12 +116,12 @@ final class FailedSyncTest {
     }
   }
 
-  /** One log, and what somebody may count on. */
+  /** A log under test, with a record of its acknowledged entries. */
   private static final class Scene implements AutoCloseable {
     final ForgetfulDisk disk = new ForgetfulDisk();
     final Path folder = Files.createTempDirectory("quorate-sync-");
 
-    /** What was written, whether or not that succeeded; slots begin at 1. */
+    /** The frames of all attempted writes, including failed ones, starting at slot 1. */
     final List<byte[]> written = new ArrayList<>();
 
     SegmentFiles files = SegmentFiles.open(folder, options(true), 0, disk);
@@ -132,7 +135,7 @@ final class FailedSyncTest {
       return new SegmentOptions(sync, 64 << 10, 1);
     }
 
-    /** Opens the log as the next process does: all that it then has may be acknowledged. */
+    /** Reopens the log as after a restart, and treats all recovered entries as acknowledged. */
     void open(boolean sync) {
       files = SegmentFiles.open(folder, options(sync), 0, disk);
       int found = 0;
@@ -140,7 +143,7 @@ final class FailedSyncTest {
         assertThat(files.entry(found + 1)).isEqualTo(written.get(found));
         found++;
       }
-      assertThat(found).as("promised and gone").isGreaterThanOrEqualTo(promised);
+      assertThat(found).as("acknowledged entries must survive").isGreaterThanOrEqualTo(promised);
       written.subList(found, written.size()).clear();
       promised = found;
     }

@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * A disk under an operating system that does as Linux does: what is written stands in memory, the
- * real files, and a sync brings the pages that were written since to the disk. If the sync fails
- * they are not there, yet count as written: the next one has nothing to do and succeeds.
+ * Simulates Linux fsync failures. The real files act as the page cache, and a sync copies dirty
+ * pages to a simulated disk. A failed sync marks the pages clean without writing them, so the next
+ * sync succeeds and writes nothing.
  */
 final class ForgetfulDisk implements Segment.Opener {
   private static final int PAGE_BYTES = 4096;
 
-  /** What one file has on the disk, and which of its pages are still to be written. */
+  /** A file's durable content and its dirty pages. */
   private static final class Platter {
     final byte[] bytes;
     final TreeSet<Integer> dirty = new TreeSet<>();
@@ -37,12 +37,12 @@ final class ForgetfulDisk implements Segment.Opener {
   private final Map<Path, Platter> platters = new HashMap<>();
   private int syncsToFail;
 
-  /** The next syncs that have something to write fail. */
+  /** Fails the next {@code count} syncs that have dirty pages. */
   void failSyncs(int count) {
     syncsToFail = count;
   }
 
-  /** Memory is gone: the files are what the disk has. */
+  /** Drops the page cache, which resets each file to its durable content. */
   void losePower() throws IOException {
     for (Map.Entry<Path, Platter> file : platters.entrySet()) {
       if (Files.exists(file.getKey())) {
@@ -52,7 +52,9 @@ final class ForgetfulDisk implements Segment.Opener {
     platters.clear();
   }
 
-  /** A file that is new here was synced before it got its name. */
+  /**
+   * Treats a new file's content as durable, because segments are synced before they are renamed.
+   */
   @Override
   public FileChannel open(Path path, OpenOption... options) throws IOException {
     if (!platters.containsKey(path)) {

@@ -16,30 +16,30 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Wrong bytes in segment files that nobody has open. {@code claimed} is what the marker claims to
- * have been synced.
+ * Injects corruption into closed segment files. The {@code claimed} parameters are the sync
+ * marker's sequence number.
  */
 public final class SegmentDamage {
   private SegmentDamage() {}
 
-  /** Flips a bit of a frame: of the one that was put back, if there is one. */
+  /** Flips a bit in an entry's frame, or in its repaired frame if there is one. */
   public static void flipFrame(Path log, long claimed, long slot, int offset) throws IOException {
     flip(place(log, claimed, slot, false), offset);
   }
 
-  /** Flips a bit of the copy of a header. */
+  /** Flips a bit in a header copy. */
   public static void flipCopy(Path log, long claimed, long slot) throws IOException {
     flip(place(log, claimed, slot, true), 20);
   }
 
-  /** Puts the frame of one slot in the place of another's. */
+  /** Simulates a misdirected write by overwriting a slot with another slot's frame. */
   public static void misdirect(Path log, long claimed, long slot, long other) throws IOException {
     Place from = place(log, claimed, other, false);
     Place to = place(log, claimed, slot, false);
     overwrite(to.segment().path(), to.offset(), bytes(from));
   }
 
-  /** Flips a bit of the hard state in both blocks of its group, which stay sound. */
+  /** Flips a bit of the hard state in both metadata blocks, keeping the blocks' checksums valid. */
   public static void flipHardState(Path log) throws IOException {
     Group last = null;
     for (Group group : groups(log)) {
@@ -51,7 +51,7 @@ public final class SegmentDamage {
     overwrite(last.path, last.block.behindAt(), last.block.encode(false));
   }
 
-  /** Makes the first, the second, or both blocks of the group that holds a slot unreadable. */
+  /** Corrupts one or both metadata blocks of the write group that contains the slot. */
   public static void spoilBlocks(Path log, long slot, boolean before, boolean behind)
       throws IOException {
     for (Group group : groups(log)) {
@@ -61,10 +61,10 @@ public final class SegmentDamage {
         return;
       }
     }
-    throw new AssertionError("no group has slot " + slot);
+    throw new AssertionError("no write group contains slot " + slot);
   }
 
-  /** The same with the last group. */
+  /** Corrupts one or both metadata blocks of the last write group. */
   public static void spoilLastBlocks(Path log, boolean before, boolean behind) throws IOException {
     spoil(groups(log).getLast(), before, behind);
   }
@@ -78,7 +78,7 @@ public final class SegmentDamage {
     }
   }
 
-  /** Where a group ends that holds a slot, in its file. */
+  /** Returns the end offset of the write group that contains the slot. */
   public static long endOf(Path log, long slot) throws IOException {
     for (Group group : groups(log)) {
       if (slot >= group.block.firstSlot
@@ -86,13 +86,10 @@ public final class SegmentDamage {
         return group.block.end();
       }
     }
-    throw new AssertionError("no group has slot " + slot);
+    throw new AssertionError("no write group contains slot " + slot);
   }
 
-  /**
-   * Leaves behind the end of the log what a group may leave whose write was cut short: a beginning
-   * of any length, or any of its sectors.
-   */
+  /** Appends a torn write: a random prefix of a write group, or a random subset of its sectors. */
   public static void tear(Path log, long seed) throws IOException {
     Random random = new Random(seed);
     List<Segment> segments = new SegmentFolder(log, options(), FileChannel::open).open(true);
@@ -146,7 +143,7 @@ public final class SegmentDamage {
       }
     }
     if (random.nextInt(3) == 0) {
-      // Both blocks made it to the disk, a body did not.
+      // Both metadata blocks reached the disk, but part of the body did not.
       System.arraycopy(whole, 0, torn, 0, block.blockBytes);
       int behind = (int) (block.behindAt() - block.offset);
       System.arraycopy(whole, behind, torn, behind, block.blockBytes);

@@ -18,7 +18,7 @@ final class RocksStoragePluginTest {
   @TempDir private Path folder;
 
   @Test
-  @SuppressWarnings("deprecation") // that it is there is the point
+  @SuppressWarnings("deprecation") // tests the deprecated plugin
   void programsThatNameItGoOnAsTheyWere() {
     StoragePlugin plugin = new RocksStoragePlugin();
     ConfigDocument document = ConfigDocument.parse("quorate.rocksdb.log = rocksdb");

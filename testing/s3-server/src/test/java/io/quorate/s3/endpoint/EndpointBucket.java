@@ -8,7 +8,7 @@ import io.quorate.s3.aws.BucketAccess;
 import io.quorate.sim.contract.ObjectBucket;
 import java.io.IOException;
 
-/** A bucket of an embedded server, through the AWS SDK. */
+/** A bucket on an embedded server, accessed through the AWS SDK. */
 record EndpointBucket(S3Endpoint endpoint) implements ObjectBucket {
   static final BucketAccess.Keys KEYS = new BucketAccess.Keys("any", "thing");
 

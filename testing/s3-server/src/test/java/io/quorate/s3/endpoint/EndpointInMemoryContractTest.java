@@ -6,7 +6,7 @@ import io.quorate.sim.contract.ObjectBucket;
 import io.quorate.sim.contract.ObjectStoreContract;
 import java.io.IOException;
 
-/** The adapter of the AWS SDK and the server prove each other. */
+/** Runs the object store contract with the AWS SDK adapter against the in-memory server. */
 final class EndpointInMemoryContractTest extends ObjectStoreContract {
   @Override
   public ObjectBucket bucket() throws IOException {

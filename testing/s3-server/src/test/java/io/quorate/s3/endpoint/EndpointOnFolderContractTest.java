@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The folder under the server has the suite by itself, and so has the server in memory: both at
- * once are worth their time only now and then.
+ * Runs the object store contract against a directory-backed server. It is in the slow suite because
+ * faster tests cover the directory store and the server separately.
  */
 @Tag("slow")
 final class EndpointOnFolderContractTest extends ObjectStoreContract {

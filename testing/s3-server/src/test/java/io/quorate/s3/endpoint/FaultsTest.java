@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FaultsTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Creates while a fault strikes every request, then looks at what is there without faults. */
+  /** Creates objects under the given faults, then records which of them exist. */
   private static List<ObjectResult> createAndLook(String faults, int count, List<Boolean> there)
       throws IOException {
     List<ObjectResult> results = new ArrayList<>();
@@ -42,7 +42,7 @@ final class FaultsTest {
     return results;
   }
 
-  /** By reads that are repeated until one gets through. */
+  /** Returns true if the object exists, retrying until a read succeeds. */
   private static boolean isThere(AwsObjectStore store, String key) {
     while (true) {
       ObjectResult result = call(store, new ObjectRequest.Get(key, null));
@@ -184,7 +184,7 @@ final class FaultsTest {
       for (int i = 0; i < 10; i++) {
         call(store, new ObjectRequest.Put("slot-" + i, new byte[1]));
       }
-      // Ten draws around 30 ms: less than a third of that would be no latency at all.
+      // Ten requests of about 30 ms each should take well over 100 ms.
       assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(100));
     }
   }

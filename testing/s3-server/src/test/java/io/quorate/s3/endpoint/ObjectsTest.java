@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is stored with an object, in which order objects are listed, and what a folder keeps. */
+/** Tests object metadata, listing order and persistence. */
 @Timeout(120)
 final class ObjectsTest {
   private static final String ONE = "\"c4ca4238a0b923820dcc509a6f75849b\"";
@@ -75,7 +75,7 @@ final class ObjectsTest {
     }
   }
 
-  /** A release before this one wrote its files by the folder's store. */
+  /** An earlier release of the server wrote its files through {@code FolderStore}. */
   @Test
   void aFolderGoesFromAnEarlierReleaseToThisOneAndBack() throws IOException {
     put("b/old", "1");
@@ -122,7 +122,7 @@ final class ObjectsTest {
     }
   }
 
-  /** Neither what was replaced nor what was refused stays on the disk. */
+  /** Overwritten objects and rejected uploads must be removed from the disk. */
   @Test
   void nothingIsLeftBehind() throws IOException {
     try (S3Endpoint endpoint = start()) {
@@ -132,7 +132,7 @@ final class ObjectsTest {
       }
       client.send("PUT", "/b/a", "1", "If-None-Match", "*");
       client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
-      assertThat(files()).hasSize(3); // the object, what is said about it, the lock
+      assertThat(files()).hasSize(3); // the object, its metadata and the lock file
       client.send("DELETE", "/b/a", "");
       assertThat(files()).hasSize(1);
     }
@@ -185,7 +185,7 @@ final class ObjectsTest {
   @ParameterizedTest
   @ValueSource(strings = {"list-type=2&", ""})
   void pagesHaveEachKeyOnceInTheOrderOfItsBytes(String version) throws IOException {
-    // UTF-8 has the last one last; Java would put it before the one that is written with one char.
+    // The last two keys sort differently in UTF-8 and in Java's UTF-16 order.
     List<String> keys =
         List.of("A", "a", "a b&<", "a-b", "a/b/c", "a/d", "a0", "\uff5e", "\ud83d\ude00");
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
@@ -206,7 +206,7 @@ final class ObjectsTest {
     return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }
 
-  /** Page by page, each with one key or common prefix. */
+  /** Lists the whole bucket with a page size of one. */
   private static List<String> all(PlainClient client, String query, String elements)
       throws IOException {
     List<String> found = new ArrayList<>();
@@ -226,7 +226,7 @@ final class ObjectsTest {
               ? "&continuation-token=" + PlainClient.texts(document, "NextContinuationToken").get(0)
               : "&marker=" + PlainClient.texts(document, "NextMarker").get(0);
     }
-    throw new AssertionError("pages without an end: " + found);
+    throw new AssertionError("pagination did not terminate: " + found);
   }
 
   @Test

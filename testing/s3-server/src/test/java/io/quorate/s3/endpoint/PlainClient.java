@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Asks a server by plain HTTP. */
+/** A test client that uses plain HTTP instead of the AWS SDK. */
 record PlainClient(S3Endpoint endpoint, HttpClient http) {
 
   static PlainClient of(S3Endpoint endpoint) {
     return new PlainClient(endpoint, HttpClient.newHttpClient());
   }
 
-  /** Sends a request; after the body come names and values of headers. */
+  /** Sends a request. {@code headers} alternates between names and values. */
   HttpResponse<String> send(String method, String path, String body, String... headers)
       throws IOException {
     HttpRequest.Builder request =
@@ -36,7 +36,7 @@ record PlainClient(S3Endpoint endpoint, HttpClient http) {
     }
   }
 
-  /** The texts of all elements of a name, in order. */
+  /** Returns the text of all XML elements with the given name, in order. */
   static List<String> texts(String document, String element) {
     List<String> texts = new ArrayList<>();
     Matcher found = Pattern.compile("<" + element + ">([^<]*)</" + element + ">").matcher(document);

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The server by plain HTTP, where the adapter's contract suite does not reach. */
+/** Tests server behavior that the object store contract does not cover, using plain HTTP. */
 @Timeout(120)
 final class S3EndpointTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** What more of them find, the test of the probe shows. */
+  /** A short probe. {@code StoreProbeTest} covers the detection of defects. */
   private static final ProbeOptions FEW_ROUNDS =
       new ProbeOptions(8, 8, Duration.ofMillis(300), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
@@ -251,7 +251,7 @@ final class S3EndpointTest {
     }
   }
 
-  /** Nothing is answered as done that is not. */
+  /** Unsupported features must fail instead of being silently ignored. */
   @ParameterizedTest(name = "{0} {1} {2}")
   @CsvSource({
     "PUT, /orders?acl, '', ''",
@@ -292,7 +292,7 @@ final class S3EndpointTest {
     }
   }
 
-  /** Tools ask such things before they do what they are asked to. */
+  /** S3 tools send these configuration queries before their actual requests. */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "/orders?location, 200, <LocationConstraint",

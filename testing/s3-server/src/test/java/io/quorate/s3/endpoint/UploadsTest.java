@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects that come in parts. */
+/** Tests multipart uploads. */
 @Timeout(120)
 final class UploadsTest {
   private static final String LARGE = "0123456789abcdef".repeat(5 << 16);
@@ -68,7 +68,7 @@ final class UploadsTest {
       assertThat(done.statusCode()).isEqualTo(200);
       etag = PlainClient.texts(done.body(), "ETag").get(0);
       assertThat(etag).matches("\"[0-9a-f]{32}-2\"");
-      // Whoever missed the answer asks again.
+      // A client that lost the response may retry the completion.
       assertThat(complete(client, upload, first + last).body()).isEqualTo(done.body());
       assertThat(client.send("GET", "/b?uploads", "").body()).doesNotContain("<Upload>");
 
