@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** How many replicas a group needs to go on, as the table in {@code docs/compare.md} says. */
+/**
+ * Verifies by simulation the minimum numbers of live replicas listed in {@code docs/compare.md}.
+ */
 class FaultTableTest {
   private static final Path PAGE =
       Path.of(System.getProperty("quorate.root")).resolve("docs/compare.md");
@@ -28,10 +30,10 @@ class FaultTableTest {
   private static final Pattern HEAD = Pattern.compile("(?m)^\\| replicas \\| (.+) \\|$");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| ([\\d |]+) \\|$");
 
-  /** Longer than any leader leads on without those that it needs, or waits for them. */
+  /** Longer than any election or step-down timeout. */
   private static final Duration LONG = Duration.ofSeconds(10);
 
-  /** A cell of the table. */
+  /** The number of live replicas that a backend needs for a given group size. */
   record Cell(String backend, int replicas, int needed) {}
 
   static Stream<Cell> cells() throws IOException {
@@ -64,13 +66,15 @@ class FaultTableTest {
     List<SimNode> nodes = s.cluster().nodes();
     nodes.subList(cell.needed(), nodes.size()).forEach(s::crash);
     Pending enough = s.client(1).put(1, 11);
-    s.until(enough::succeeded, Duration.ofSeconds(30), cell + " is enough");
+    s.until(enough::succeeded, Duration.ofSeconds(30), cell + " commits a write");
     if (cell.needed() > 1) {
       s.crash(nodes.get(cell.needed() - 1));
       s.run(Duration.ofSeconds(1));
       Pending tooFew = s.client(2).put(1, 12);
       s.run(LONG);
-      assertThat(tooFew.succeeded()).as("one less than %s", cell).isFalse();
+      assertThat(tooFew.succeeded())
+          .as("a write commits with one replica fewer than %s", cell)
+          .isFalse();
     }
   }
 }
