@@ -134,6 +134,6 @@ class S3EffectsTest {
     receipts().handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 1));
     assertThatThrownBy(() -> receipts().handle(Orders.bytes("o2"), Orders.attempt("shop/3.0", 1)))
         .isInstanceOf(GivenUp.class)
-        .hasMessageContaining("by the effect shop/2.0");
+        .hasMessageContaining("by effect shop/2.0");
   }
 }
