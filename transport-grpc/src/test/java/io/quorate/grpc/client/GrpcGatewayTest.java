@@ -430,7 +430,6 @@ final class GrpcGatewayTest {
 
   @Test
   void connectsAgainAndKeepsCallersInformed() {
-    Answers answers = new Answers();
     GrpcServer first = serving(new EchoDoor());
     int port = first.port();
     try (GrpcGateway gateway = GrpcGateway.connect(QUICK, first.endpoint())) {
@@ -439,14 +438,13 @@ final class GrpcGatewayTest {
       Await.until("a reconnect attempt has failed", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.UNREACHABLE);
       Await.until(
-          "calls are rejected immediately",
+          "a call between two attempts fails immediately with NOT_READY",
           () -> {
-            int before = answers.count();
-            submit(gateway, before, answers);
-            return answers.count() > before;
+            Answers answers = new Answers();
+            submit(gateway, 1, answers);
+            Refusal refusal = answers.refusals().get(1L);
+            return refusal != null && refusal.code() == RefusalCode.NOT_READY;
           });
-      Refusal last = answers.refusals().get((long) answers.count() - 1);
-      assertThat(last.code()).isEqualTo(RefusalCode.NOT_READY);
       try (GrpcServer second = server(port)) {
         second.serveClients(new EchoDoor());
         Await.until("the gateway has reconnected", gateway::connected);
@@ -550,17 +548,35 @@ final class GrpcGatewayTest {
   private static void assertProblem(
       ClientConfig config, Endpoint endpoint, Kind kind, String... words) {
     Answers answers = new Answers();
-    try (GrpcGateway gateway = GrpcGateway.connect(config, endpoint)) {
+    try (GrpcGateway gateway = GrpcGateway.connect(withoutReconnect(config), endpoint)) {
       Throwable failed = Await.failure(gateway.welcome());
       assertThat(failed).isInstanceOf(ConnectionFailed.class);
       assertThat(((ConnectionFailed) failed).problem().kind()).isEqualTo(kind);
       assertThat(failed.getMessage()).contains(endpoint.toString()).contains(words);
+      // A command that races with a failing attempt may be reported as INDETERMINATE.
+      Await.until("the attempt has ended", () -> gateway.problem().isPresent());
       submit(gateway, 1, answers);
       gateway.flush();
       answers.await(1);
       assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
       assertThat(answers.refusals().get(1L).text()).contains(words);
     }
+  }
+
+  private static ClientConfig withoutReconnect(ClientConfig config) {
+    ClientConfig.Limits limits = config.limits();
+    Duration backoff = Duration.ofHours(1);
+    return new ClientConfig(
+        config.group(),
+        config.tls(),
+        new ClientConfig.Limits(
+            limits.callsMax(),
+            limits.queueBytesMax(),
+            limits.frameBytes(),
+            limits.messageBytesMax(),
+            backoff,
+            backoff,
+            limits.handshakeTimeout()));
   }
 
   @Test
