@@ -26,12 +26,12 @@ VARIABLES
   promises,     \* per ballot: Promise messages
   proposals,    \* per ballot: Accept messages, as <<proposer, entry>>
   acks,         \* per ballot and slot: the senders of Accepted
-  told,         \* per ballot: the last slot that its leader has announced as decided
+  announcedCommits, \* per ballot: the last slot that its leader has announced as decided
   decided,      \* the entries that any leader has decided, with their predecessors
   restarts
 
 acceptors == <<promised, accepted, leads>>
-messages == <<promises, proposals, acks, told>>
+messages == <<promises, proposals, acks, announcedCommits>>
 vars == <<acceptors, messages, decided, restarts>>
 
 Ballot == 1..MaxBallot
@@ -54,7 +54,7 @@ Init ==
   /\ promised = [n \in Node |-> 0] /\ leads = [n \in Node |-> 0]
   /\ accepted = [n \in Node |-> [s \in Slot |-> None]]
   /\ promises = [b \in Ballot |-> {}] /\ proposals = [b \in Ballot |-> {}]
-  /\ acks = [b \in Ballot |-> [s \in Slot |-> {}]] /\ told = [b \in Ballot |-> 0]
+  /\ acks = [b \in Ballot |-> [s \in Slot |-> {}]] /\ announcedCommits = [b \in Ballot |-> 0]
   /\ decided = {} /\ restarts = 0
 
 -----------------------------------------------------------------------------
@@ -65,7 +65,7 @@ Promise(n, proposer, b) ==
   /\ b > promised[n] \/ (b = promised[n] /\ ~Keeps("One proposer a ballot"))
   /\ promised' = [promised EXCEPT ![n] = b] /\ leads' = [leads EXCEPT ![n] = 0]
   /\ promises' = [promises EXCEPT ![b] = @ \cup {[by |-> n, to |-> proposer, votes |-> accepted[n]]}]
-  /\ UNCHANGED <<accepted, proposals, acks, told, decided, restarts>>
+  /\ UNCHANGED <<accepted, proposals, acks, announcedCommits, decided, restarts>>
 
 Answers(n, b) == {p \in promises[b] : p.to = n}
 
@@ -97,7 +97,7 @@ Take(n, b) ==
        [s \in Slot |-> IF s <= last THEN [in |-> b, entry |-> Prefix(log, s)] ELSE None]]
   /\ proposals' = [proposals EXCEPT ![b] = @ \cup {<<n, Prefix(log, s)>> : s \in 1..last}]
   /\ acks' = [acks EXCEPT ![b] = [s \in Slot |-> IF s <= last THEN @[s] \cup {n} ELSE @[s]]]
-  /\ UNCHANGED <<promises, told, decided, restarts>>
+  /\ UNCHANGED <<promises, announcedCommits, decided, restarts>>
 
 -----------------------------------------------------------------------------
 (* Phase 2 *)
@@ -110,7 +110,7 @@ OnSubmitted(n) ==
   /\ leads[n] > 0 /\ Len(OwnLog(n)) < MaxSlot
   /\ proposals' = [proposals EXCEPT ![leads[n]] =
        @ \cup {<<n, Append(OwnLog(n), <<leads[n], n>>)>>}]
-  /\ UNCHANGED <<acceptors, promises, acks, told, decided, restarts>>
+  /\ UNCHANGED <<acceptors, promises, acks, announcedCommits, decided, restarts>>
 
 (* An entry that links to the log is accepted with its predecessors, and replaces conflicting
    entries. An entry beyond a gap is accepted alone. The leader is an acceptor like any other. *)
@@ -128,7 +128,7 @@ Accept(n, b) ==
     /\ accepted' = [accepted EXCEPT ![n] = [s \in Slot |->
          IF s \in taken THEN [in |-> b, entry |-> Prefix(entry, s)] ELSE IF goes(s) THEN None ELSE @[s]]]
     /\ acks' = [acks EXCEPT ![b] = [s \in Slot |-> IF s \in taken THEN @[s] \cup {n} ELSE @[s]]]
-    /\ UNCHANGED <<promises, proposals, told, decided, restarts>>
+    /\ UNCHANGED <<promises, proposals, announcedCommits, decided, restarts>>
 
 (* The leader counts acceptances separately for every slot up to the one that it decides. *)
 Count(n, slot) ==
@@ -136,11 +136,11 @@ Count(n, slot) ==
       counted(s) == IF Keeps("Count one ballot alone") THEN acks[b][s]
                                                        ELSE UNION {acks[c][s] : c \in 1..b}
   IN
-  /\ b > 0 /\ slot <= Len(OwnLog(n)) /\ slot > told[b]
+  /\ b > 0 /\ slot <= Len(OwnLog(n)) /\ slot > announcedCommits[b]
   /\ \A s \in 1..slot :
        Cardinality(counted(s)) >= AcceptQuorum \/ (s < slot /\ ~Keeps("Apply in order"))
   /\ decided' = decided \cup {Prefix(OwnLog(n), slot)}
-  /\ told' = [told EXCEPT ![b] = slot]
+  /\ announcedCommits' = [announcedCommits EXCEPT ![b] = slot]
   /\ UNCHANGED <<acceptors, promises, proposals, acks, restarts>>
 
 (* A power loss erases only volatile state, which no sent message depends on. *)
@@ -169,7 +169,7 @@ OneProposerABallot == \A b \in Ballot : Cardinality({p[1] : p \in proposals[b]})
 
 (* A learner applies a slot once its leader reports it as decided and it has accepted a value. *)
 Learns(n, s) ==
-  /\ promised[n] > 0 /\ s <= told[promised[n]] /\ accepted[n][s].in > 0
+  /\ promised[n] > 0 /\ s <= announcedCommits[promised[n]] /\ accepted[n][s].in > 0
   /\ accepted[n][s].in = promised[n] \/ ~Keeps("Learn only what was accepted in the leader's ballot")
 
 LearnedIsDecided ==

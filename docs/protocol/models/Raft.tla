@@ -18,7 +18,7 @@ CONSTANTS
   Node,                            \* all nodes that are ever members
   Founders,                        \* the initial voters
   OtherVoters,                     \* possible voter sets after a membership change
-  Nobody,                          \* the value of `vote` before a replica has voted
+  Nil,                             \* the value of `vote` before a replica has voted
   MaxTerm, MaxLog, MaxRestarts,    \* bounds
   LeftOut                          \* rules to disable, to check that an invariant fails:
                                    \* names from raft.md, or sections of the paper
@@ -31,13 +31,13 @@ VARIABLES
   commit,
   asked,              \* per term: RequestVote messages
   votes,              \* per term: granted votes, as <<voter, candidate>>
-  ledger, told,       \* per term: the log and the commit index that the leader has sent
+  ledger, announcedCommits,       \* per term: the log and the commit index that the leader has sent
   acked,              \* per term: the highest match index that each replica has acknowledged
   decided,            \* the committed log
   restarts
 
 replicas == <<term, vote, role, log, durable, agreed, commit>>
-messages == <<asked, votes, ledger, told, acked>>
+messages == <<asked, votes, ledger, announcedCommits, acked>>
 vars == <<replicas, messages, decided, restarts>>
 
 Keeps(rule) == rule \notin LeftOut
@@ -55,11 +55,11 @@ Quorum(S, members) == Majority(S, members.old) /\ Majority(S, members.new)
 Entry(t, members) == [term |-> t, old |-> members.old, new |-> members.new]
 
 Init ==
-  /\ term = [n \in Node |-> 0] /\ vote = [n \in Node |-> Nobody]
+  /\ term = [n \in Node |-> 0] /\ vote = [n \in Node |-> Nil]
   /\ role = [n \in Node |-> "follower"] /\ log = [n \in Node |-> <<>>]
   /\ durable = [n \in Node |-> 0] /\ agreed = [n \in Node |-> 0] /\ commit = [n \in Node |-> 0]
   /\ asked = [t \in 1..MaxTerm |-> {}] /\ votes = [t \in 1..MaxTerm |-> {}]
-  /\ ledger = [t \in 1..MaxTerm |-> <<>>] /\ told = [t \in 1..MaxTerm |-> 0]
+  /\ ledger = [t \in 1..MaxTerm |-> <<>>] /\ announcedCommits = [t \in 1..MaxTerm |-> 0]
   /\ acked = [t \in 1..MaxTerm |-> [n \in Node |-> 0]]
   /\ decided = <<>> /\ restarts = 0
 
@@ -75,26 +75,26 @@ StartVote(n) ==
   /\ asked' = [asked EXCEPT ![t] = @ \cup
                 {[from |-> n, last |-> Len(log[n]), lastTerm |-> LastTerm(log[n])]}]
   /\ votes' = [votes EXCEPT ![t] = @ \cup {<<n, n>>}]
-  /\ UNCHANGED <<log, durable, commit, ledger, told, acked, decided, restarts>>
+  /\ UNCHANGED <<log, durable, commit, ledger, announcedCommits, acked, decided, restarts>>
 
 (* Any message with a later term triggers this step. Each skipped term also had an election. *)
 EnterTerm(n) ==
   LET t == term[n] + 1 IN
   /\ t <= MaxTerm /\ asked[t] # {}
-  /\ term' = [term EXCEPT ![n] = t] /\ vote' = [vote EXCEPT ![n] = Nobody]
+  /\ term' = [term EXCEPT ![n] = t] /\ vote' = [vote EXCEPT ![n] = Nil]
   /\ role' = [role EXCEPT ![n] = "follower"] /\ agreed' = [agreed EXCEPT ![n] = 0]
   /\ UNCHANGED <<log, durable, commit, messages, decided, restarts>>
 
 OnRequestVote(n) ==
   \E question \in asked[term[n]] :
     /\ role[n] # "leader" /\ question.from # n
-    /\ vote[n] \in {Nobody, question.from} \/ ~Keeps("One vote a term (5.2)")
+    /\ vote[n] \in {Nil, question.from} \/ ~Keeps("One vote a term (5.2)")
     /\ \/ question.lastTerm > LastTerm(log[n])
        \/ question.lastTerm = LastTerm(log[n]) /\ question.last >= Len(log[n])
        \/ ~Keeps("Votes for logs that are up to date (5.4.1)")
     /\ vote' = [vote EXCEPT ![n] = question.from]
     /\ votes' = [votes EXCEPT ![term[n]] = @ \cup {<<n, question.from>>}]
-    /\ UNCHANGED <<term, role, log, durable, agreed, commit, asked, ledger, told, acked, decided, restarts>>
+    /\ UNCHANGED <<term, role, log, durable, agreed, commit, asked, ledger, announcedCommits, acked, decided, restarts>>
 
 (* Followers may receive an entry as soon as the leader has appended it. *)
 Appends(n, entry) ==
@@ -108,7 +108,7 @@ Lead(n) ==
   /\ Quorum({v \in Node : <<v, n>> \in votes[term[n]]}, Members(log[n]))
   /\ role' = [role EXCEPT ![n] = "leader"]
   /\ Appends(n, Entry(term[n], Members(log[n])))
-  /\ told' = [told EXCEPT ![term[n]] = commit[n]]
+  /\ announcedCommits' = [announcedCommits EXCEPT ![term[n]] = commit[n]]
   /\ UNCHANGED <<term, vote, durable, agreed, commit, asked, votes, acked, decided, restarts>>
 
 (* The leader steps down after losing its quorum or to transfer leadership. The term is unchanged. *)
@@ -121,7 +121,7 @@ StepDown(n) ==
 
 OnSubmitted(n) ==
   /\ role[n] = "leader" /\ Appends(n, Entry(term[n], Members(log[n])))
-  /\ UNCHANGED <<term, vote, role, durable, agreed, commit, asked, votes, told, acked, decided, restarts>>
+  /\ UNCHANGED <<term, vote, role, durable, agreed, commit, asked, votes, announcedCommits, acked, decided, restarts>>
 
 (* Each message carries at most one entry. A larger batch is equivalent to several messages. *)
 OnAppend(n, prev, count) ==
@@ -137,24 +137,24 @@ OnAppend(n, prev, count) ==
   /\ log' = [log EXCEPT ![n] = IF matches THEN @ ELSE Append(Prefix(@, prev), leaders[through])]
   /\ durable' = [durable EXCEPT ![n] = IF matches THEN @ ELSE Smaller(@, prev)]
   /\ agreed' = [agreed EXCEPT ![n] = Larger(@, through)]
-  /\ commit' = [commit EXCEPT ![n] = Larger(@, Smaller(told[term[n]], through))]
+  /\ commit' = [commit EXCEPT ![n] = Larger(@, Smaller(announcedCommits[term[n]], through))]
   /\ role' = [role EXCEPT ![n] = "follower"]
   /\ acked' = IF Keeps("Promise only what is durable") THEN acked
               ELSE [acked EXCEPT ![term[n]][n] = Larger(@, through)]
-  /\ UNCHANGED <<term, vote, asked, votes, ledger, told, decided, restarts>>
+  /\ UNCHANGED <<term, vote, asked, votes, ledger, announcedCommits, decided, restarts>>
 
 (* The whole log is now durable, so the pending acknowledgement is sent. *)
 OnPersisted(n) ==
   /\ term[n] > 0
   /\ durable' = [durable EXCEPT ![n] = Len(log[n])]
   /\ acked' = [acked EXCEPT ![term[n]][n] = IF role[n] = "leader" THEN Len(log[n]) ELSE Larger(@, agreed[n])]
-  /\ UNCHANGED <<term, vote, role, log, agreed, commit, asked, votes, ledger, told, decided, restarts>>
+  /\ UNCHANGED <<term, vote, role, log, agreed, commit, asked, votes, ledger, announcedCommits, decided, restarts>>
 
 AdvanceCommit(n, slot) ==
   /\ role[n] = "leader" /\ slot \in commit[n] + 1 .. Len(log[n])
   /\ log[n][slot].term = term[n] \/ ~Keeps("Count only entries of your own term")
   /\ Quorum({v \in Node : acked[term[n]][v] >= slot}, Members(log[n]))
-  /\ commit' = [commit EXCEPT ![n] = slot] /\ told' = [told EXCEPT ![term[n]] = slot]
+  /\ commit' = [commit EXCEPT ![n] = slot] /\ announcedCommits' = [announcedCommits EXCEPT ![term[n]] = slot]
   /\ decided' = IF slot > Len(decided) THEN Prefix(log[n], slot) ELSE decided
   /\ UNCHANGED <<term, vote, role, log, durable, agreed, asked, votes, ledger, acked, restarts>>
 
@@ -171,7 +171,7 @@ Configure(n) ==
   /\ \E next \in IF now.old = now.new THEN OtherVoters ELSE {now.new} :
        /\ next # now.old /\ n \in next
        /\ Appends(n, Entry(term[n], [old |-> IF joint THEN now.old ELSE next, new |-> next]))
-  /\ UNCHANGED <<term, vote, role, durable, agreed, commit, asked, votes, told, acked, decided, restarts>>
+  /\ UNCHANGED <<term, vote, role, durable, agreed, commit, asked, votes, announcedCommits, acked, decided, restarts>>
 
 (* A power loss erases everything that is not durable. *)
 Restart(n) ==
@@ -179,7 +179,7 @@ Restart(n) ==
   /\ role' = [role EXCEPT ![n] = "follower"]
   /\ log' = [log EXCEPT ![n] = Prefix(@, durable[n])]
   /\ agreed' = [agreed EXCEPT ![n] = 0] /\ commit' = [commit EXCEPT ![n] = 0]
-  /\ vote' = IF Keeps("Promise only what is durable") THEN vote ELSE [vote EXCEPT ![n] = Nobody]
+  /\ vote' = IF Keeps("Promise only what is durable") THEN vote ELSE [vote EXCEPT ![n] = Nil]
   /\ UNCHANGED <<term, durable, messages, decided>>
 
 (* The state in Figure 8 of the paper: two leaders have each stored an entry only locally. From   *)
@@ -191,7 +191,7 @@ Figure8 ==
       first == Entry(1, Members(<<>>))
       second == Entry(2, Members(<<>>))
   IN
-  /\ term = [n \in Node |-> 2] /\ vote = [n \in Node |-> IF n = a THEN Nobody ELSE b]
+  /\ term = [n \in Node |-> 2] /\ vote = [n \in Node |-> IF n = a THEN Nil ELSE b]
   /\ role = [n \in Node |-> "follower"]
   /\ log = [n \in Node |-> IF n = a THEN <<first>> ELSE IF n = b THEN <<second>> ELSE <<>>]
   /\ durable = [n \in Node |-> Len(log[n])]
@@ -201,7 +201,7 @@ Figure8 ==
   /\ votes = [t \in 1..MaxTerm |->
        IF t = 1 THEN {<<a, a>>, <<c, a>>} ELSE IF t = 2 THEN {<<b, b>>, <<c, b>>} ELSE {}]
   /\ ledger = [t \in 1..MaxTerm |-> IF t = 1 THEN <<first>> ELSE IF t = 2 THEN <<second>> ELSE <<>>]
-  /\ told = [t \in 1..MaxTerm |-> 0]
+  /\ announcedCommits = [t \in 1..MaxTerm |-> 0]
   /\ acked = [t \in 1..MaxTerm |-> [n \in Node |-> 0]]
   /\ decided = <<>> /\ restarts = 0
 

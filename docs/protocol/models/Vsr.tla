@@ -24,13 +24,13 @@ VARIABLES
   durable,                    \* the number of durable ops; only a primary has ops that are not durable
   commit,
   offers,                     \* per view: DoViewChange messages
-  ledger, told,               \* per view: the log and commit-number sent in StartView, Prepare and Commit
+  ledger, announcedCommits,               \* per view: the log and commit-number sent in StartView, Prepare and Commit
   acked,                      \* per view: the highest op in each replica's PrepareOk
   decided,                    \* the committed log
   restarts, damages
 
 own == <<view, lastNormal, status, log, here, damaged, durable, commit>>
-messages == <<offers, ledger, told, acked>>
+messages == <<offers, ledger, announcedCommits, acked>>
 ghosts == <<decided, restarts, damages>>
 vars == <<own, messages, ghosts>>
 
@@ -56,7 +56,7 @@ Init ==
   /\ log = [n \in Node |-> <<>>] /\ here = [n \in Node |-> 0] /\ damaged = [n \in Node |-> {}]
   /\ durable = [n \in Node |-> 0] /\ commit = [n \in Node |-> 0]
   /\ offers = [v \in 1..MaxView |-> {}] /\ ledger = [v \in 1..MaxView |-> <<>>]
-  /\ told = [v \in 1..MaxView |-> 0] /\ acked = [v \in 1..MaxView |-> [n \in Node |-> 0]]
+  /\ announcedCommits = [v \in 1..MaxView |-> 0] /\ acked = [v \in 1..MaxView |-> [n \in Node |-> 0]]
   /\ decided = <<>> /\ restarts = 0 /\ damages = 0
 
 -----------------------------------------------------------------------------
@@ -72,7 +72,7 @@ Enter(n) ==
   /\ offers' = [offers EXCEPT ![v] = @ \cup
        {[from |-> n, lastNormal |-> lastNormal[n], commit |-> commit[n],
          log |-> log[n], here |-> here[n], damaged |-> damaged[n]]}]
-  /\ UNCHANGED <<lastNormal, log, here, damaged, commit, ledger, told, acked, ghosts>>
+  /\ UNCHANGED <<lastNormal, log, here, damaged, commit, ledger, announcedCommits, acked, ghosts>>
 
 Holds(offer, op, v) == op <= offer.here /\ offer.log[op] = v /\ op \notin offer.damaged
 Denies(offer, op, v) ==
@@ -127,7 +127,7 @@ Lead(n) ==
   /\ status' = [status EXCEPT ![n] = "primary"]
   /\ ledger' = [ledger EXCEPT ![view[n]] = log[n]]
   /\ acked' = [acked EXCEPT ![view[n]][n] = here[n]]
-  /\ UNCHANGED <<view, lastNormal, log, here, damaged, durable, commit, offers, told, ghosts>>
+  /\ UNCHANGED <<view, lastNormal, log, here, damaged, durable, commit, offers, announcedCommits, ghosts>>
 
 Started(v) == \E n \in Node : acked[v][n] > 0 \/ (view[n] = v /\ status[n] = "primary")
 
@@ -142,7 +142,7 @@ OnStartView(n, v) ==
   /\ here' = [here EXCEPT ![n] = agreed] /\ durable' = [durable EXCEPT ![n] = agreed]
   /\ damaged' = [damaged EXCEPT ![n] = bad]
   /\ acked' = [acked EXCEPT ![v][n] = Sound(agreed, bad, commit[n])]
-  /\ UNCHANGED <<commit, offers, ledger, told, ghosts>>
+  /\ UNCHANGED <<commit, offers, ledger, announcedCommits, ghosts>>
 
 -----------------------------------------------------------------------------
 (* Normal operation *)
@@ -153,7 +153,7 @@ OnSubmitted(n) ==
   /\ ledger' = [ledger EXCEPT ![view[n]] = log'[n]]
   /\ acked' = IF Keeps("Promise only what is durable") THEN acked
               ELSE [acked EXCEPT ![view[n]][n] = here'[n]]
-  /\ UNCHANGED <<view, lastNormal, status, damaged, durable, commit, offers, told, ghosts>>
+  /\ UNCHANGED <<view, lastNormal, status, damaged, durable, commit, offers, announcedCommits, ghosts>>
 
 (* A backup receives the next op of the view, whether or not its log already describes that op. *)
 OnPrepare(n) ==
@@ -162,11 +162,11 @@ OnPrepare(n) ==
   /\ log' = [log EXCEPT ![n] = IF op <= Len(@) THEN @ ELSE Append(@, ledger[v][op])]
   /\ here' = [here EXCEPT ![n] = op] /\ durable' = [durable EXCEPT ![n] = op]
   /\ acked' = [acked EXCEPT ![v][n] = Sound(op, damaged[n], commit[n])]
-  /\ UNCHANGED <<view, lastNormal, status, damaged, commit, offers, ledger, told, ghosts>>
+  /\ UNCHANGED <<view, lastNormal, status, damaged, commit, offers, ledger, announcedCommits, ghosts>>
 
 (* A commit-number from an earlier view is still valid, because this view's log has those ops. *)
 OnCommit(n) ==
-  LET known == Smaller(Max({0} \cup {told[v] : v \in 1..view[n]}), here[n]) IN
+  LET known == Smaller(Max({0} \cup {announcedCommits[v] : v \in 1..view[n]}), here[n]) IN
   /\ status[n] = "backup" /\ view[n] > 0 /\ known > commit[n]
   /\ commit' = [commit EXCEPT ![n] = known]
   /\ UNCHANGED <<view, lastNormal, status, log, here, damaged, durable, messages, ghosts>>
@@ -175,7 +175,7 @@ OnPersisted(n) ==
   /\ status[n] = "primary" /\ durable[n] < here[n]
   /\ durable' = [durable EXCEPT ![n] = here[n]]
   /\ acked' = [acked EXCEPT ![view[n]][n] = here[n]]
-  /\ UNCHANGED <<view, lastNormal, status, log, here, damaged, commit, offers, ledger, told, ghosts>>
+  /\ UNCHANGED <<view, lastNormal, status, log, here, damaged, commit, offers, ledger, announcedCommits, ghosts>>
 
 (* Ops of earlier views are committed in the same way as those of the current view. *)
 AdvanceCommit(n, op) ==
@@ -183,7 +183,7 @@ AdvanceCommit(n, op) ==
   /\ Cardinality({other \in Node : \E v \in 1..view[n] :
        /\ acked[v][other] >= op
        /\ v = view[n] \/ ~Keeps("Count acknowledgements in their own view")}) >= Quorum
-  /\ commit' = [commit EXCEPT ![n] = op] /\ told' = [told EXCEPT ![view[n]] = op]
+  /\ commit' = [commit EXCEPT ![n] = op] /\ announcedCommits' = [announcedCommits EXCEPT ![view[n]] = op]
   /\ decided' = IF op > Len(decided) THEN Prefix(log[n], op) ELSE decided
   /\ UNCHANGED <<view, lastNormal, status, log, here, damaged, durable, offers, ledger, acked, restarts, damages>>
 
@@ -216,7 +216,7 @@ Mend(n) ==
     /\ damaged' = [damaged EXCEPT ![n] = @ \ {op}]
     /\ acked' = IF status[n] = "backup" /\ view[n] > 0
                 THEN [acked EXCEPT ![view[n]][n] = Sound(here[n], damaged'[n], commit[n])] ELSE acked
-    /\ UNCHANGED <<view, lastNormal, status, log, here, durable, commit, offers, ledger, told, ghosts>>
+    /\ UNCHANGED <<view, lastNormal, status, log, here, durable, commit, offers, ledger, announcedCommits, ghosts>>
 
 Next ==
   \E n \in Node :

@@ -12,7 +12,7 @@ public final class Mend {
    * The fix for a log that cannot be trusted. Emptying the directory erases the replica's votes and
    * acknowledged entries, so a committed command could be lost. It is safe only once all other
    * members have those entries and have moved past the terms in which the replica voted. The
-   * message states this condition, and {@code docs/operating.md} explains it.
+   * message states this condition, and {@code docs/operating/recovery.md} explains it.
    */
   public static final String REPLACE =
       "keep the directory and leave this replica stopped. The group stays "
@@ -20,7 +20,7 @@ public final class Mend {
           + "empty directory can lose acknowledged commands. It is safe only if, while "
           + "this replica was stopped, a write succeeded and 'quorate status' then "
           + "showed all other members up, with the same leader and epoch and no lag. "
-          + "See 'A replica whose files are lost or damaged' in docs/operating.md";
+          + "See 'Lost or damaged files' in docs/operating/recovery.md";
 
   /** The fix for a full disk. */
   public static final String SPACE = "free some space on the disk and restart";
