@@ -282,7 +282,9 @@ public final class ThreadHost implements ActorHost {
     private boolean retires(long untilNanos) {
       setAlarm(untilNanos);
       retired = true;
-      return !(isWanted(untilNanos) && RETIRED.compareAndSet(this, true, false));
+      // If this thread was paused, the alarm may have fired before the flag was set.
+      boolean wanted = isWanted(untilNanos) || clock.now().monotonicNanos() >= untilNanos;
+      return !(wanted && RETIRED.compareAndSet(this, true, false));
     }
 
     private void setAlarm(long atNanos) {

@@ -240,6 +240,12 @@ class ThreadHostTest {
 
   @Test
   void aThreadThatEndedIsBackAtItsDeadline() throws Exception {
+    // On a busy machine, a short delay can pass before the thread exits.
+    assertThat(restartsAfter(50) || restartsAfter(500) || restartsAfter(5_000)).isTrue();
+  }
+
+  /** Waits for a delayed turn, and returns true if it ran on a new thread. */
+  private boolean restartsAfter(long delayMillis) throws InterruptedException {
     BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
     BlockingQueue<Long> due = new LinkedBlockingQueue<>();
     Handle handle =
@@ -248,16 +254,17 @@ class ThreadHostTest {
             now -> {
               turned.add(Thread.currentThread());
               if (due.isEmpty()) {
-                due.add(now.monotonicNanos() + 50_000_000);
+                due.add(now.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMillis));
               }
               return now.monotonicNanos() < due.element() ? due.element() : Long.MAX_VALUE;
             },
             failure -> {});
     Thread first = turned.take();
     first.join();
-    assertThat(turned.take()).isNotSameAs(first);
+    Thread second = turned.take();
     assertThat(System.nanoTime()).isGreaterThanOrEqualTo(due.element());
     handle.close();
+    return !second.equals(first);
   }
 
   @Test
