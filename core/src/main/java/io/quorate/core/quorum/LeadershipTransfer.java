@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a leadership transfer (Raft dissertation §3.10). The leader stops proposing, waits
- * until the target has the whole log, and tells it to take over with a protocol-specific message.
+ * until the target has the whole log, and asks it to take over with a protocol-specific message.
  * Only one transfer runs at a time, and it is abandoned after a timeout.
  */
 final class LeadershipTransfer {

@@ -44,9 +44,9 @@ final class Witness {
   private long timeoutNanos;
 
   /**
-   * Creates the witness of a new connection.
+   * Creates the state for a new connection.
    *
-   * @param previous the same peer's witness so far; null if there is none
+   * @param previous the state of the peer's previous connection, or null if there is none
    */
   Witness(@Nullable Witness previous) {
     inherited = previous == null ? null : previous.difference();

@@ -52,7 +52,7 @@ public final class DiskMonitor {
   /**
    * Records a write, and checks the free space if that is due. Called by the log writer.
    *
-   * @return true if the result of {@link #isEnough} changed, which the protocol must be told
+   * @return true if the result of {@link #isEnough} changed, so the protocol must be notified
    */
   public boolean written(long bytes, Now now) {
     writtenBytes += bytes;
