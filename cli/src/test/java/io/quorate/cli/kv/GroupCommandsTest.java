@@ -11,8 +11,10 @@ import io.quorate.cli.CommandRun;
 import io.quorate.cli.RunningGroup;
 import io.quorate.cli.kv.FileSource.Form;
 import io.quorate.cli.support.Json;
+import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvCommand.LoadLine;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +41,22 @@ class GroupCommandsTest {
   static void start() throws IOException {
     group = new RunningGroup(shared);
     group.leader();
+  }
+
+  /**
+   * The tests share the group, and the previous one may have restarted a replica or changed the
+   * leader.
+   */
+  @BeforeEach
+  void awaitStableGroup() {
+    Await.until(
+        "all replicas agree on the leader",
+        () -> {
+          NodeId leader = group.leader();
+          return group.nodes().values().stream()
+              .map(QuorateNode::status)
+              .allMatch(report -> report.isServed() && leader.equals(report.protocol().leader()));
+        });
   }
 
   @AfterAll
