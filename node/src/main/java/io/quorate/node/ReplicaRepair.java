@@ -47,7 +47,7 @@ public final class ReplicaRepair {
   public record Result(NodeId peer, long index, long sizeBytes) {}
 
   /** The message for a locked directory. Its advice, after the colon, is for starting a replica. */
-  private static final Pattern IN_USE = Pattern.compile("(.* in use by .*): .*");
+  private static final Pattern IN_USE = Pattern.compile("(.* in use by .*)[:;] .*");
 
   private final QuorateConfig config;
   private final StorageEngine.Opened files;
