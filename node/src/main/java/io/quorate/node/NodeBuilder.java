@@ -112,7 +112,7 @@ public final class NodeBuilder {
    * QuorateNode#log}. Other clients set a tracer in their {@link ClientSettings}.
    */
   public NodeBuilder tracer(CommandTracer told) {
-    tracer = Objects.requireNonNull(told, "told");
+    tracer = Objects.requireNonNull(told, "tracer");
     return this;
   }
 

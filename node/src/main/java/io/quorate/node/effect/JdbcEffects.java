@@ -154,7 +154,8 @@ public final class JdbcEffects implements EffectHandler {
       insert(connection, fence, attempt.epoch());
     } else if (last.epoch > attempt.epoch()) {
       throw new SQLException(
-          "epoch %s is stale: table %s has epoch %s in row %s. If the group was recreated, delete that row"
+          ("epoch %s is stale: table %s has epoch %s in row %s. If the group was recreated, delete"
+               + " that row")
               .formatted(attempt.epoch(), table, last.epoch, fence));
     } else if (last.epoch < attempt.epoch()) {
       try (PreparedStatement update =
