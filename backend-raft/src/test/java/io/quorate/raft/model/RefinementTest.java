@@ -89,8 +89,8 @@ final class RefinementTest extends RefinementSuite {
             SourceMutant.named("vote for shorter logs")
                 .replace(
                     "io.quorate.raft.protocol.election.Elections",
-                    "            && log.isCoveredBy(question.lastSlot(), question.lastTerm());",
-                    ";"),
+                    "log.isCoveredBy(lastSlot, lastTerm)",
+                    "true"),
             "to OnRequestVote"));
   }
 }
