@@ -24,6 +24,20 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   @Override
+  default String originalName() {
+    return switch (name()) {
+      case "Heartbeat" -> "Alive";
+      case "Nack" -> "Outbid";
+      case "FetchResponse" -> "Fetched";
+      case "RepairRequest" -> "Mend";
+      case "RepairResponse" -> "Mended";
+      case "RecoveryRequest" -> "Recall";
+      case "RecoveryResponse" -> "Recollection";
+      default -> name();
+    };
+  }
+
+  @Override
   default boolean mayOvertake() {
     return true;
   }
@@ -78,7 +92,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Acceptor to proposer: rejects a request of either phase (a nack).
+   * Acceptor to proposer: rejects a request of either phase.
    *
    * @param ballot the rejected ballot
    * @param promised the ballot that the proposer must exceed; less than {@code ballot} if the
@@ -203,7 +217,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record Mend(long ballot, List<Place> wanted) implements PaxosMessage {}
 
   /**
-   * The reply to the repair request {@link Mend}.
+   * The reply to {@link Mend}.
    *
    * @param base the slot up to which the sender has compacted its log
    * @param entries the requested entries that the sender has, up to the message size limit
@@ -227,7 +241,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record Recall(long ballot, long nonce) implements PaxosMessage {}
 
   /**
-   * The reply to the recovery request {@link Recall}.
+   * The reply to {@link Recall}.
    *
    * @param ballot the highest ballot that the sender has promised or requested
    * @param last the last slot of the leader's log, or −1 if the sender is not the leader

@@ -109,4 +109,19 @@ class TriggeredFaultsTest {
                 && line.what().toString().equals(victim.what().toString())
                 && line.nanos() > victim.nanos() + 80_000_000L);
   }
+
+  @Test
+  void triggerAcceptsOriginalMessageName() {
+    List<TraceLine> trace = trace("when somebody sends Append crash n1 for 100ms");
+    assertThat(first(trace, TraceKind.FAULT, "when").nanos())
+        .isEqualTo(first(trace, TraceKind.SEND, "Append(").nanos());
+  }
+
+  @Test
+  void dropKindAcceptsOriginalMessageName() {
+    assertThat(trace("at 1s drop-kind Append for 200ms"))
+        .filteredOn(line -> line.kind() == TraceKind.DROP)
+        .isNotEmpty()
+        .allMatch(line -> line.what().toString().startsWith("Append("));
+  }
 }

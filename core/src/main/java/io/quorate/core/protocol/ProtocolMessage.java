@@ -9,6 +9,14 @@ public interface ProtocolMessage {
   String name();
 
   /**
+   * Returns the name that this message type had when it was first released. Simulator scenarios
+   * accept both names, so renaming a type does not break them.
+   */
+  default String originalName() {
+    return name();
+  }
+
+  /**
    * Returns true if the message carries log entries, which a replica with a full disk cannot store.
    */
   default boolean bringsEntries() {

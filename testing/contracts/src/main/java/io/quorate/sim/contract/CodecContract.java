@@ -78,7 +78,7 @@ public interface CodecContract<M extends ProtocolMessage> {
     Map<String, WireMessage> golden = golden();
     int number = 0;
     for (M message : messages()) {
-      String name = ++number + " " + message.name();
+      String name = ++number + " " + message.originalName();
       WireMessage old = golden.remove(name);
       assertThat(old).as("%s is missing in %s:\n%s", name, GOLDEN, render()).isNotNull();
       if (old != null) {
@@ -94,7 +94,7 @@ public interface CodecContract<M extends ProtocolMessage> {
     int number = 0;
     for (M message : messages()) {
       WireMessage wire = codec().encode(message);
-      text.append(++number).append(' ').append(message.name()).append('\n');
+      text.append(++number).append(' ').append(message.originalName()).append('\n');
       text.append("  head ").append(HexFormat.of().formatHex(wire.head())).append('\n');
       for (byte[] attachment : wire.attachments()) {
         text.append("  attachment ").append(HexFormat.of().formatHex(attachment)).append('\n');

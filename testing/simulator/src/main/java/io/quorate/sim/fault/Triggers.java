@@ -79,7 +79,8 @@ final class Triggers {
           itself
               && (kind == TraceKind.SEND || kind == TraceKind.DROP)
               && what instanceof ProtocolMessage message
-              && message.name().equals(trigger.message());
+              && (message.name().equals(trigger.message())
+                  || message.originalName().equals(trigger.message()));
       case LEADS -> {
         if (kind != TraceKind.ROLE
             || !(what instanceof ToldRole told)

@@ -4,6 +4,7 @@ package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
@@ -149,7 +150,11 @@ public final class SimNetwork {
       kindsSeen.merge(name, 1, Integer::sum);
       sent++;
       long lateNanos = link.nextIsLate();
-      boolean passes = i < survivors && !link.drops(name) && lateNanos != Link.LOST;
+      boolean dropped =
+          link.drops(name)
+              || (frame.shown().get(i) instanceof ProtocolMessage message
+                  && link.drops(message.originalName()));
+      boolean passes = i < survivors && !dropped && lateNanos != Link.LOST;
       TraceKind kind = passes ? TraceKind.SEND : TraceKind.DROP;
       long digest = digest(frame.messages().get(i));
       world.tell(kind, from.value(), to.value(), frame.shown().get(i), digest);
