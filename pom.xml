@@ -79,7 +79,7 @@
     <assertj.version>3.27.7</assertj.version>
     <!-- Some later versions lack a required artifact on Maven Central. -->
     <awssdk.version>2.56.0</awssdk.version>
-    <bolt.version>1.6.7</bolt.version>
+    <bolt.version>1.6.12</bolt.version>
     <chartjs.version>4.5.1</chartjs.version>
     <config.version>1.4.9</config.version>
     <!-- 2.51 and 2.52 need org.safere:safere, which Maven Central does not have. -->
@@ -96,7 +96,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jctools.version>4.0.7</jctools.version>
     <jmh.version>1.37</jmh.version>
-    <jraft.version>1.3.15</jraft.version>
+    <jraft.version>1.4.1</jraft.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>

@@ -12,7 +12,7 @@
 
   <artifactId>quorate-bench</artifactId>
   <name>quorate-bench</name>
-  <description>JMH benchmarks.</description>
+  <description>JMH benchmarks and the backend comparison.</description>
 
   <properties>
     <module.name>io.quorate.bench</module.name>
@@ -79,8 +79,8 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- What the comparison sets beside us. Compiled against only: at run time PeerLoader reads them,
-         with the versions that they were made for, from target/peers. -->
+    <!-- Other libraries for the comparison. These are needed only to compile. At run time,
+         PeerClassLoader loads them with their own dependency versions from target/peers. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-client</artifactId>
@@ -253,7 +253,7 @@
       <groupId>com.typesafe</groupId>
       <artifactId>config</artifactId>
     </dependency>
-    <!-- Draws the plots of report.html; a file in a jar, no code for the JVM. -->
+    <!-- Draws the plots of report.html. The jar contains only JavaScript. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>chart.js</artifactId>
@@ -295,8 +295,30 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The libraries of others with what they need: for SOFAJRaft the versions of its own pom, but for
-           RocksDB and the logging façade, which it shares with us (see PeerLoader). -->
+      <!-- Removes the jars of earlier builds, so that a library is never present in two versions. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-peers</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.basedir}/target/peers</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Copies the other libraries and their dependencies. SOFAJRaft gets the versions in its own
+           POM, except for RocksDB and SLF4J, which it shares with Quorate (see PeerClassLoader). -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -378,19 +400,19 @@
                 <artifactItem>
                   <groupId>com.alipay.sofa</groupId>
                   <artifactId>hessian</artifactId>
-                  <version>3.3.6</version>
+                  <version>3.5.5</version>
                   <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>com.alipay.sofa.common</groupId>
                   <artifactId>sofa-common-tools</artifactId>
-                  <version>1.0.12</version>
+                  <version>1.4.0</version>
                   <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>com.google.protobuf</groupId>
                   <artifactId>protobuf-java</artifactId>
-                  <version>3.5.1</version>
+                  <version>3.25.5</version>
                   <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
                 </artifactItem>
                 <artifactItem>
@@ -402,13 +424,19 @@
                 <artifactItem>
                   <groupId>commons-io</groupId>
                   <artifactId>commons-io</artifactId>
-                  <version>2.8.0</version>
+                  <version>2.20.0</version>
                   <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>commons-lang</groupId>
-                  <artifactId>commons-lang</artifactId>
-                  <version>2.6</version>
+                  <groupId>com.google.guava</groupId>
+                  <artifactId>guava</artifactId>
+                  <version>27.0-jre</version>
+                  <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.commons</groupId>
+                  <artifactId>commons-lang3</artifactId>
+                  <version>3.18.0</version>
                   <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
                 </artifactItem>
                 <artifactItem>
@@ -426,7 +454,7 @@
                 <artifactItem>
                   <groupId>net.java.dev.jna</groupId>
                   <artifactId>jna</artifactId>
-                  <version>5.5.0</version>
+                  <version>5.14.0</version>
                   <outputDirectory>${project.basedir}/target/peers/jraft</outputDirectory>
                 </artifactItem>
                 <artifactItem>

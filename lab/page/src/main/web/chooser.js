@@ -6,6 +6,7 @@ const SYNC_MS = .25; // fsync latency, from docs/performance.md
 const PUT_MS = 45; // mean S3 PUT latency, from docs/performance.md
 const LINGER_MS = 20; // default of s3.linger
 const PUTS_MAX = 20; // default of s3.max-puts-per-second
+const POLL_SECONDS = 10; // default of s3.root-poll-interval
 const S3_CAPACITY = 19900; // maximum commands per second, from docs/performance.md
 const DISK_CAPACITY = 150000; // maximum commands per second, from docs/performance.md
 const BYTES = 290; // bytes sent to each follower per command, from docs/performance.md
@@ -37,7 +38,8 @@ export function estimate({load, trip, machines, prices}) {
     writes: 0,
     requests: puts,
     dollars: hosts + hosting.storedGigabytes * hosting.storedPerGigabyteMonth + traffic
-      + puts * SECONDS / 1e6 * prices.perMillionWrites,
+      + puts * SECONDS / 1e6 * prices.perMillionWrites
+      + SECONDS / POLL_SECONDS / 1e6 * prices.perMillionReads,
   }];
 }
 

@@ -9,11 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** The data directories of one run, including those of its forks. */
 public final class TempDirectories {
   private static final String PROPERTY = "quorate.bench.run";
+  private static final int DELETE_ATTEMPTS = 50;
 
   /** The same in all JVMs of a run, so that the parent can clean up after a crashed fork. */
   private static final String PREFIX =
@@ -43,7 +46,23 @@ public final class TempDirectories {
     }
   }
 
+  /**
+   * Deletes a directory tree. Retries, because an aborted replica may still be finishing a write.
+   */
   public static void delete(Path directory) {
+    for (int attempt = 1; Files.exists(directory); attempt++) {
+      try {
+        deleteTree(directory);
+      } catch (UncheckedIOException e) {
+        if (attempt == DELETE_ATTEMPTS) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+      }
+    }
+  }
+
+  private static void deleteTree(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);

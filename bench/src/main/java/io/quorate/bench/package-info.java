@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Internal: JMH benchmarks. */
+/** Internal: Utilities shared by the JMH benchmarks and the comparison. */
 @NullMarked
 package io.quorate.bench;
 

@@ -5,6 +5,7 @@ package io.quorate.cli;
 import io.quorate.cli.admin.AdminCommands;
 import io.quorate.cli.bench.BenchCommand;
 import io.quorate.cli.bench.CompareCommand;
+import io.quorate.cli.bench.ReportCommand;
 import io.quorate.cli.kv.KvCommands;
 import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
@@ -41,6 +42,7 @@ import picocli.CommandLine.IVersionProvider;
       AdminCommands.class,
       RecoverCommand.class,
       CompareCommand.class,
+      ReportCommand.class,
       BenchCommand.class,
       SimCommand.class,
       LabCommand.class,

@@ -272,28 +272,17 @@ final class LauncherTest {
         .noneMatch(flag -> flag.contains("TrimNativeHeap"));
   }
 
-  /** Address randomization protects servers, but makes a killed process slower to exit. */
-  @Test
-  void onlyAComparisonHasItsClassesAtAFixedAddress() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"compare", "compare --layout local", "compare --layout=process"})
+  void compareUsesTheJvmFlagsOfServe(String command) throws IOException {
     onPath(jdk("path", "25"));
-    String fixed = "-XX:ArchiveRelocationMode=0";
+    Files.createFile(distribution().resolve("classes-25.jsa"));
+    List<String> serve = quorate("serve").out();
 
-    assertThat(quorate("compare", "--layout", "process").out())
-        .containsSequence("-XX:+UnlockDiagnosticVMOptions", fixed);
-    assertThat(quorate("serve").out()).doesNotContain(fixed);
-  }
-
-  /** With a large heap, the first and longest GC pause falls in the middle of a run. */
-  @Test
-  void onlyReplicasThatShareAHeapBeginWithALargeOne() throws IOException {
-    onPath(jdk("path", "25"));
-    String large = "-XX:InitialRAMPercentage=10";
-
-    assertThat(quorate("compare").out()).contains(large, "-XX:MaxHeapFreeRatio=100");
-    assertThat(quorate("compare", "--layout", "local").out()).contains(large);
-    assertThat(quorate("compare", "--layout", "process").out()).doesNotContain(large);
-    assertThat(quorate("compare", "--layout=process", "--repeat=5").out()).doesNotContain(large);
-    assertThat(quorate("serve").out()).doesNotContain(large);
+    assertThat(quorate(command.split(" ")).out())
+        .startsWith(serve.subList(0, serve.size() - 1).toArray(String[]::new));
+    // Servers need address space randomization.
+    assertThat(serve).doesNotContain("-XX:ArchiveRelocationMode=0", "-XX:InitialRAMPercentage=10");
   }
 
   @Test
@@ -385,9 +374,8 @@ final class LauncherTest {
     }
 
     Files.createFile(archive);
-    for (String each : List.of("compare", "status")) {
-      assertThat(quorate(each).out()).as(each).contains(read).doesNotContain(written);
-    }
+    assertThat(quorate("status").out()).contains(read).doesNotContain(written);
+    assertThat(quorate("compare").out()).doesNotContain(read, written);
     // An archive that is older than the jar is stale and must be rewritten.
     Files.setLastModifiedTime(archive, FileTime.from(BUILT.minusSeconds(1)));
     assertThat(quorate("compare").out()).contains(written).doesNotContain(read);

@@ -58,14 +58,14 @@ class WrongUseTest {
           s3 serve --latency slow ¦ Invalid value for option '--latency': expected one of [NONE, STANDARD, EXPRESS] (case-insensitive) but was 'slow'
           s3 serve --port 70000 ¦ --port must be between 0 and 65535, was 70000
           s3 serve --faults rain=1 ¦ --faults: invalid fault: rain=1; use name=value, where name is one of seed, throttled, conflicts, errors, lost, late, late-max-ms, slow-lists
-          compare --price no/such ¦ there is no price file no/such
-          compare --price pom.xml ¦ the price file pom.xml cannot be used: it must be a JSON object with the texts name, date, source, and the numbers perMillionWrites, perMillionReads, perGigabyteUp, perGigabyteDown, if wanted an object hosting as in docs/results.md, and nothing else; what is wrong begins in line 1
-          compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= and values with commas between, such as clients=1,16,64; was "cores=1"
-          compare --sweep clients=1,many ¦ --sweep clients needs numbers from 1 on, "many" is none
-          compare --sweep replicas=1,3 ¦ --fault kill-leader needs --replicas 3 or more, so that the others can go on
-          compare --against no/such ¦ --against: there is no file no/such
-          compare --against pom.xml ¦ --against pom.xml cannot be used: it is no JSON, but must be the results.json of an earlier comparison
-          compare --peers etcd ¦ unknown peer "etcd"; there are: ratis, jraft, aeron
+          compare --price no/such ¦ price file no/such does not exist
+          compare --price pom.xml ¦ invalid price file pom.xml: error in line 1. See docs/results.md for the format
+          compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= followed by comma-separated values, such as clients=1,16,64; was "cores=1"
+          compare --sweep clients=1,many ¦ --sweep clients needs positive integers, was "many"
+          compare --sweep replicas=1,3 ¦ --fault kill-leader needs --replicas 3 or more. Pass --fault none for a smaller group
+          compare --against no/such ¦ results file no/such does not exist
+          compare --against pom.xml ¦ pom.xml is not valid JSON. Pass the results.json of a comparison
+          compare --peers etcd ¦ unknown peer "etcd". Use one of: ratis, jraft, aeron
           compare --set quorate.rocksdb.log=paper ¦ quorate.rocksdb.log must be one of auto, segments, rocksdb, was "paper"
           compare --set raft.pre-vot=false ¦ quorate.raft.pre-vot is not a known key; did you mean quorate.raft.pre-vote?
           compare --backends raft,s3 --set quorate.s3.linger=5 ¦ quorate.s3.linger has no unit: must be a duration with its unit, such as 150 ms, was "5"
@@ -73,12 +73,12 @@ class WrongUseTest {
           compare --layout moon ¦ --layout must be local or process, was "moon"
           compare --durability hope ¦ --durability must be fsync or os, was "hope"
           compare --consistency bounded ¦ --consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local, was "bounded"
-          compare --fault pause-leader ¦ --fault pause-leader needs --layout process: in one process a replica cannot be stopped without the load
-          compare --fault stall-disk ¦ --fault stall-disk is not for s3, whose log is in the object store: say --backends raft,vsr; what a store does that makes no progress --fault s3-503 shows
-          compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk cannot be done to aeron: they open their files themselves, so nothing fits between them and their disk
+          compare --fault pause-leader ¦ --fault pause-leader pauses a whole process. Pass --layout process
+          compare --fault stall-disk ¦ --fault stall-disk does not apply to s3, which has no local log. Pass --backends raft,vsr,paxos, or use --fault s3-503
+          compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk is not supported for aeron, whose disk access cannot be intercepted. Remove --peers
           compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"
-          compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is no rate: give calls a second, such as 200/s
-          compare --rate -1 ¦ --rate must be 1 to 10000000 calls a second, was -1
+          compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is not a rate. Pass calls per second, such as 200/s
+          compare --rate -1 ¦ --rate must be 1 to 10000000 calls per second, was -1
           sim --backend zab ¦ --backend: "zab" cannot be simulated; available: paxos, raft, s3, vsr, all
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
           sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use swarm, none, or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]

@@ -12,14 +12,14 @@ import java.util.Arrays;
  */
 final class CallLog {
   /** The outcome of a call. */
-  enum End {
+  enum CallOutcome {
     OPEN,
     ANSWERED,
     NOT_APPLIED,
     INDETERMINATE
   }
 
-  private static final End[] ENDS = End.values();
+  private static final CallOutcome[] OUTCOMES = CallOutcome.values();
 
   private final int callsMax;
   private int keysKept;
@@ -61,7 +61,7 @@ final class CallLog {
     begun[size] = nanos;
     ended[size] = Long.MAX_VALUE;
     values[size] = 0;
-    ends[size] = (byte) End.OPEN.ordinal();
+    ends[size] = (byte) CallOutcome.OPEN.ordinal();
     size++;
   }
 
@@ -70,18 +70,18 @@ final class CallLog {
     if (lastIsKept) {
       values[size - 1] = value;
     }
-    ended(nanos, End.ANSWERED);
+    ended(nanos, CallOutcome.ANSWERED);
   }
 
-  void fail(long nanos, boolean surelyNotApplied) {
-    writesPossible -= surelyNotApplied && !lastIsRead ? 1 : 0;
-    ended(nanos, surelyNotApplied ? End.NOT_APPLIED : End.INDETERMINATE);
+  void fail(long nanos, boolean notApplied) {
+    writesPossible -= notApplied && !lastIsRead ? 1 : 0;
+    ended(nanos, notApplied ? CallOutcome.NOT_APPLIED : CallOutcome.INDETERMINATE);
   }
 
-  private void ended(long nanos, End how) {
+  private void ended(long nanos, CallOutcome outcome) {
     if (lastIsKept) {
       ended[size - 1] = nanos;
-      ends[size - 1] = (byte) how.ordinal();
+      ends[size - 1] = (byte) outcome.ordinal();
       while (size > callsMax && keysKept > 1) {
         keepLowerHalf();
       }
@@ -143,11 +143,11 @@ final class CallLog {
     return reads[call];
   }
 
-  long begunNanos(int call) {
+  long startNanos(int call) {
     return begun[call];
   }
 
-  long endedNanos(int call) {
+  long endNanos(int call) {
     return ended[call];
   }
 
@@ -156,7 +156,7 @@ final class CallLog {
     return values[call];
   }
 
-  End how(int call) {
-    return ENDS[ends[call]];
+  CallOutcome outcome(int call) {
+    return OUTCOMES[ends[call]];
   }
 }

@@ -9,18 +9,24 @@ import org.HdrHistogram.Histogram;
  *
  * @param answered the number of calls answered within {@code measuredNanos}
  * @param latencies the latencies of these calls in nanoseconds
+ * @param latenciesBeforeFault the latencies up to the fault; empty without a fault
  * @param indeterminate the number of calls with an unknown outcome
  * @param refused the number of calls that were certainly not applied
  * @param gapNanos the longest time without an answer after the fault; 0 without a fault
+ * @param total the number of calls in the whole run, including the warm-up
+ * @param firstError the message of the first failed call, or an empty string
  */
 public record CallStatistics(
     long measuredNanos,
     long answered,
     Histogram latencies,
+    Histogram latenciesBeforeFault,
     long indeterminate,
     long refused,
     long gapNanos,
-    Timeline timeline) {
+    Timeline timeline,
+    long total,
+    String firstError) {
 
   /** Returns the commands and reads answered per second. */
   public double perSecond() {

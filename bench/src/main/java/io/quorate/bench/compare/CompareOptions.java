@@ -6,9 +6,11 @@ import io.quorate.s3.endpoint.Latency;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param backends names of the contenders
  * @param replicas size of each group
- * @param warmup duration of the load before measuring
+ * @param warmup duration of the load before each measurement
+ * @param autoWarmup whether a cold JVM is warmed up to a steady state, rather than for {@code
+ *     warmup}
  * @param duration measurement period; the fault is injected halfway through
  * @param clients maximum number of outstanding calls
  * @param ratePerSecond calls per second, or 0 for a closed loop
@@ -29,12 +33,14 @@ import org.jspecify.annotations.Nullable;
  * @param report directory for results and histograms
  * @param store object store for the contenders that need one
  * @param settings overrides of the default settings, by full key
- * @param conditions layout, durability and read consistency
+ * @param mode layout, durability and read consistency
+ * @param customMachine the user's state machine, or null for the built-in one
  */
 public record CompareOptions(
     List<String> backends,
     int replicas,
     Duration warmup,
+    boolean autoWarmup,
     Duration duration,
     int clients,
     int ratePerSecond,
@@ -47,7 +53,14 @@ public record CompareOptions(
     Path report,
     ObjectStoreOptions store,
     SortedMap<String, String> settings,
-    Conditions conditions) {
+    RunMode mode,
+    Deployment deployment,
+    @Nullable CustomMachine customMachine) {
+
+  static final int PAYLOAD_BYTES_MAX = 1 << 20;
+
+  /** A running group stores one payload per key, so this bounds the growth of its state. */
+  private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 4096;
 
   /**
    * The object store for the contenders that need one.
@@ -83,7 +96,7 @@ public record CompareOptions(
     NONE;
 
     /** Returns the name used on the command line. */
-    public String word() {
+    public String optionValue() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -96,64 +109,129 @@ public record CompareOptions(
   /** Validates the options. Error messages name the command-line flags. */
   public CompareOptions {
     require(!backends.isEmpty(), "--backends must name at least one backend");
-    require(replicas >= 1 && replicas <= 7, "--replicas must be 1 to 7, was " + replicas);
+    require(
+        (replicas >= 1 && replicas <= 7) || deployment.runningGroup() != null,
+        "--replicas must be 1 to 7, was " + replicas);
     require(
         replicas >= 3 || fault == Fault.NONE || fault == Fault.S3_503,
-        "--fault " + fault.word() + " needs --replicas 3 or more, so that the others can go on");
+        "--fault "
+            + fault.optionValue()
+            + " needs --replicas 3 or more. Pass --fault none for a smaller group");
     require(clients >= 1 && clients <= 4096, "--clients must be 1 to 4096, was " + clients);
     require(
         ratePerSecond >= 0 && ratePerSecond <= 10_000_000,
-        "--rate must be 1 to 10000000 calls a second, was " + ratePerSecond);
+        "--rate must be 1 to 10000000 calls per second, was " + ratePerSecond);
     require(
-        payloadBytes >= CounterMachine.COMMAND_BYTES && payloadBytes <= 1 << 20,
+        payloadBytes >= CounterMachine.COMMAND_BYTES && payloadBytes <= PAYLOAD_BYTES_MAX,
         "--payload must be 16 B to 1 MiB, was " + payloadBytes + " B");
     require(
         readPercent >= 0 && readPercent <= 100, "--reads must be 0% to 100%, was " + readPercent);
     require(!duration.isNegative() && !duration.isZero(), "--duration must be positive");
     require(!warmup.isNegative(), "--warmup must not be negative");
     require(repeat >= 1, "--repeat must be 1 or more, was " + repeat);
-    refuseWhatDoesNotFit(backends, fault, store, conditions);
+    validateCombination(backends, fault, store, mode);
+    boolean noPeers = Collections.disjoint(backends, Contenders.PEERS);
+    require(
+        noPeers || deployment.roundTrip().isZero(),
+        "--rtt cannot delay the links of other libraries. Remove --peers");
+    require(
+        noPeers || customMachine == null,
+        "--machine runs only on Quorate's backends. Remove --peers");
+    require(
+        customMachine == null || readPercent == 0 || !customMachine.queriesClass().isEmpty(),
+        "--reads with --machine needs a query generator. Pass --queries CLASS");
+    if (deployment.runningGroup() != null) {
+      require(fault == Fault.NONE, "--config never injects faults. Remove --fault");
+      require(
+          payloadBytes <= EXTERNAL_PAYLOAD_BYTES_MAX,
+          "--payload must be at most 4 KiB with --config, was " + payloadBytes + " B");
+    }
   }
 
-  private static void refuseWhatDoesNotFit(
-      List<String> contenders, Fault fault, ObjectStoreOptions store, Conditions conditions) {
+  /**
+   * Returns true if a discarded round comes first. It is not needed if every run warms up to a
+   * steady state.
+   */
+  public boolean hasWarmUpRound() {
+    return autoWarmup ? mode.layout() == RunMode.Layout.LOCAL : !warmup.isZero();
+  }
+
+  /**
+   * Returns the options of the warm-up round. It runs at full speed, because at a low rate or with
+   * a long round trip the JIT compiler would need minutes. A running group keeps its rate limit.
+   */
+  CompareOptions forWarmUpRound() {
+    if (!autoWarmup || deployment.runningGroup() != null) {
+      return this;
+    }
+    // A minimal delay keeps the proxies in use, so that they warm up too.
+    Duration roundTrip = deployment.roundTrip().isZero() ? Duration.ZERO : Duration.ofNanos(2);
+    return new CompareOptions(
+        backends,
+        replicas,
+        warmup,
+        autoWarmup,
+        duration,
+        clients,
+        /* ratePerSecond= */ 0,
+        payloadBytes,
+        readPercent,
+        keys,
+        fault,
+        repeat,
+        seed,
+        report,
+        store,
+        settings,
+        mode,
+        new Deployment(deployment.dataDirectory(), roundTrip, null),
+        customMachine);
+  }
+
+  /** Returns a copy of the settings in which every key has the optional {@code quorate.} prefix. */
+  public SortedMap<String, String> qualifiedSettings() {
+    SortedMap<String, String> qualified = new TreeMap<>();
+    settings.forEach(
+        (key, value) -> qualified.put(key.startsWith("quorate.") ? key : "quorate." + key, value));
+    return qualified;
+  }
+
+  private static void validateCombination(
+      List<String> contenders, Fault fault, ObjectStoreOptions store, RunMode mode) {
     List<String> peers = contenders.stream().filter(Contenders.PEERS::contains).toList();
     require(
-        fault != Fault.PAUSE_LEADER || conditions.layout() == Conditions.Layout.PROCESS,
-        "--fault pause-leader needs --layout process: in one process a replica cannot be stopped"
-            + " without the load");
+        fault != Fault.PAUSE_LEADER || mode.layout() == RunMode.Layout.PROCESS,
+        "--fault pause-leader pauses a whole process. Pass --layout process");
     require(
         fault != Fault.PARTITION_LEADER || peers.isEmpty(),
-        "--fault partition-leader cannot be done to "
+        "--fault partition-leader is not supported for "
             + String.join(" and ", peers)
-            + ": they carry one address for each member in their log, so no proxy fits between two"
-            + " of them; it needs network namespaces or a firewall");
+            + ", whose connections cannot be proxied. Use network namespaces or a firewall");
     require(
         fault != Fault.PARTITION_LEADER || store.url() == null || !contenders.contains("s3"),
-        "--fault partition-leader needs the embedded object store: the way to another one cannot be"
-            + " cut from here");
+        "--fault partition-leader needs the embedded object store. Remove --s3");
     require(
         fault != Fault.STALL_DISK || peers.isEmpty(),
-        "--fault stall-disk cannot be done to "
+        "--fault stall-disk is not supported for "
             + String.join(" and ", peers)
-            + ": they open their files themselves, so nothing fits between them and their disk");
+            + ", whose disk access cannot be intercepted. Remove --peers");
     require(
         fault != Fault.STALL_DISK || !contenders.contains("s3"),
-        "--fault stall-disk is not for s3, whose log is in the object store: say --backends"
-            + " raft,vsr; what a store does that makes no progress --fault s3-503 shows");
+        "--fault stall-disk does not apply to s3, which has no local log. Pass --backends"
+            + " raft,vsr,paxos, or use --fault s3-503");
     require(
         fault != Fault.S3_503 || contenders.equals(List.of("s3")) && store.url() == null,
         "--fault s3-503 needs --backends s3, no peers, and the embedded object store");
     require(
-        peers.isEmpty() || conditions.reads().equals("linearizable"),
+        peers.isEmpty() || mode.reads().equals("linearizable"),
         "--consistency "
-            + conditions.reads()
-            + " is not for "
+            + mode.reads()
+            + " is not supported for "
             + String.join(" and ", peers)
-            + ": they take part with linearizable reads");
+            + ". Use linearizable reads, or remove --peers");
     require(
-        conditions.durability() == Conditions.Durability.FSYNC || !contenders.contains("s3"),
-        "--durability os is not for s3: its log is durable when the object store says so");
+        mode.durability() == RunMode.Durability.FSYNC || !contenders.contains("s3"),
+        "--durability os does not apply to s3, which has no local log. Remove s3 from --backends");
   }
 
   private static void require(boolean holds, String message) {

@@ -11,16 +11,13 @@ import java.util.regex.Pattern;
  */
 public interface Contender {
 
-  /** Describes the transport and storage. */
-  String parts();
-
   /** Returns the number of ports that a replica needs in addition to its main port. */
-  default int morePorts() {
+  default int extraPorts() {
     return 0;
   }
 
   /** Describes its configuration for the report. */
-  Description describe(GroupSetup setup);
+  ContenderDescription describe(GroupSetup setup);
 
   /**
    * Starts a replica in this process.
@@ -31,7 +28,7 @@ public interface Contender {
   Replica start(GroupSetup setup, int node);
 
   /** Creates a client of the group. The replicas do not have to be running yet. */
-  Target connect(GroupSetup setup);
+  LoadClient connect(GroupSetup setup);
 
   /**
    * Deletes files that killed replicas left outside the group's directory. Called after all have

@@ -2,23 +2,22 @@
 
 package io.quorate.bench.compare;
 
-import java.nio.file.Path;
 import java.util.SortedMap;
 
 /** A running group of replicas under test. */
 interface ContenderGroup extends AutoCloseable {
 
   /** Returns the group's network client. */
-  Target target();
+  LoadClient target();
 
   /** Describes its configuration for the report. */
-  Description describe();
+  ContenderDescription describe();
 
   /** Waits until a leader serves requests, and returns its name. */
   String awaitLeader();
 
   /** Injects a fault, and returns a description that names its target. */
-  String strike(CompareOptions.Fault fault);
+  String injectFault(CompareOptions.Fault fault);
 
   /** Ends a temporary fault and returns a description of the action. */
   default String heal() {
@@ -41,11 +40,19 @@ interface ContenderGroup extends AutoCloseable {
     return 0;
   }
 
-  /** Returns the directory that contains the replicas' files. */
-  Path files();
+  /** Returns the JIT compilation time of this process and of the replicas' processes. */
+  default long compileMillis() {
+    return JvmControl.compileMillis();
+  }
+
+  /** Returns the driver for the group's state machine. Called once. */
+  default MachineDriver driver(CompareOptions options) {
+    CustomMachine custom = options.customMachine();
+    return custom == null ? new CounterDriver(options) : new CustomDriver(custom, options);
+  }
 
   /** Returns true if all replicas run in this process. */
-  default boolean isHere() {
+  default boolean isInProcess() {
     return true;
   }
 

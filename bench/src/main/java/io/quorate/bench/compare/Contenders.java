@@ -2,7 +2,9 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.node.GroupConfig;
 import io.quorate.node.plugin.BackendPlugin;
+import io.quorate.node.plugin.StartException;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -22,18 +24,23 @@ public final class Contenders {
   /** One instance per contender, because a peer's threads and pools live as long as the process. */
   private static final Map<String, Contender> LOADED = new ConcurrentHashMap<>();
 
+  private static final int START_ATTEMPTS = 3;
+
   private Contenders() {}
 
   /**
-   * Validates the settings of Quorate's backends before anything starts.
+   * Validates the settings of Quorate's backends, and access to the bucket, before anything starts.
    *
    * @throws io.quorate.node.config.ConfigurationException if any are invalid; it lists all problems
    */
   public static void check(CompareOptions options) {
     for (String name : options.backends()) {
-      if (BACKENDS.contains(name)) {
+      if (BACKENDS.contains(name) && options.deployment().runningGroup() == null) {
         new QuorateContender(name).check(options);
       }
+    }
+    if (options.store().url() != null && options.backends().contains("s3")) {
+      new ExternalBucket(options).checkAccess();
     }
   }
 
@@ -44,6 +51,25 @@ public final class Contenders {
    */
   static Contender named(String name) {
     return LOADED.computeIfAbsent(
-        name, each -> PEERS.contains(each) ? PeerLoader.load(each) : new QuorateContender(each));
+        name,
+        each -> PEERS.contains(each) ? PeerClassLoader.load(each) : new QuorateContender(each));
+  }
+
+  /** Starts a group, or connects to the running one. */
+  static ContenderGroup start(String name, CompareOptions options) {
+    GroupConfig running = options.deployment().runningGroup();
+    if (running != null) {
+      return new ExternalGroup(running, options);
+    }
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return ReplicaGroup.start(name, options);
+      } catch (StartException e) {
+        // Another process may have taken a port after it was found to be free.
+        if (attempt == START_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
   }
 }

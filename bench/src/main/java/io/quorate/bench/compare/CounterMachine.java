@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The state machine of the comparison. It keeps a counter per key, and per-client statistics (the
- * diary) that reveal lost and duplicate commands.
+ * The state machine of the comparison. It keeps a counter per key, and per-client statistics that
+ * reveal lost and duplicate commands.
  *
  * <p>A command is {@code client (4 bytes), key (4), number (8)} plus padding. Its result is the
  * counter's new value, 8 bytes. Each client's numbers increase, but a command with an unknown
@@ -60,7 +60,7 @@ public final class CounterMachine implements StateMachine {
   /**
    * Returns the query for each client's last number, command count and duplicates, 8 bytes each.
    */
-  public static byte[] diary() {
+  public static byte[] clientStats() {
     return new byte[0];
   }
 
@@ -148,8 +148,7 @@ public final class CounterMachine implements StateMachine {
     for (long[] numbers : new long[][] {values, lastNumbers, recent, counts, duplicates}) {
       int length = data.readInt();
       if (length != numbers.length) {
-        throw new IOException(
-            "snapshot has " + length + " numbers where this run has " + numbers.length);
+        throw new IOException("snapshot has " + length + " values, expected " + numbers.length);
       }
       for (int i = 0; i < length; i++) {
         numbers[i] = data.readLong();

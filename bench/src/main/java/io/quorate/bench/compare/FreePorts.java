@@ -43,7 +43,7 @@ public final class FreePorts {
     }
     if (ports.size() < count) {
       throw new IllegalStateException(
-          "of the ports %s to %s fewer than %s are free".formatted(LOWEST, HIGHEST, count));
+          "fewer than %s ports are free between %s and %s".formatted(count, LOWEST, HIGHEST));
     }
     return ports;
   }

@@ -14,27 +14,29 @@ import org.jspecify.annotations.Nullable;
  * @param group name of the group, unique to each run
  * @param directory parent of the replicas' data directories
  * @param ports loopback ports that the replicas listen on, in member order
- * @param morePorts for each replica, the additional ports that the contender requested
- * @param doors for each replica, the port through which it reaches each member: a proxy's port or
- *     one of {@code ports}; its own entry is its own port
+ * @param extraPorts for each replica, the additional ports that the contender requested
+ * @param dialPorts for each replica, the port through which it reaches each member: a proxy's port
+ *     or one of {@code ports}; its own entry is its own port
  * @param keys number of counters
  * @param clients number of clients
  * @param store the object store, or null if the contender uses none
- * @param conditions layout, durability and read consistency
+ * @param mode layout, durability and read consistency
  * @param settings overrides of the defaults, by full key; a contender ignores those of others
+ * @param customMachine the user's state machine, or null for the built-in one
  */
 public record GroupSetup(
     String contender,
     String group,
     String directory,
     List<Integer> ports,
-    List<List<Integer>> morePorts,
-    List<List<Integer>> doors,
+    List<List<Integer>> extraPorts,
+    List<List<Integer>> dialPorts,
     int keys,
     int clients,
     @Nullable Store store,
-    Conditions conditions,
-    SortedMap<String, String> settings) {
+    RunMode mode,
+    SortedMap<String, String> settings,
+    @Nullable CustomMachine customMachine) {
 
   /**
    * The location of a group's log in an object store.
@@ -48,7 +50,7 @@ public record GroupSetup(
 
   /** Returns true if a command must be synced before it is acknowledged. */
   public boolean synced() {
-    return conditions.durability() == Conditions.Durability.FSYNC;
+    return mode.durability() == RunMode.Durability.FSYNC;
   }
 
   /** Describes the durability of a majority-based protocol for the report. */
@@ -61,9 +63,9 @@ public record GroupSetup(
     return ports.stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
-  /** Returns true if replicas connect to each other through {@link Links}. */
-  boolean isWired() {
-    return !doors.get(0).equals(ports);
+  /** Returns true if replicas connect to each other through {@link LinkProxies}. */
+  boolean isProxied() {
+    return !dialPorts.get(0).equals(ports);
   }
 
   /** Creates a state machine for one replica. */

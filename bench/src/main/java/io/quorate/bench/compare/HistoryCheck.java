@@ -11,7 +11,6 @@ import io.quorate.sim.check.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Checks that a run is valid. The calls on a sample of the keys must be linearizable. The final
@@ -22,45 +21,38 @@ final class HistoryCheck {
    * The number of calls beyond which only a sample of the keys is checked. That is enough to find
    * systematic errors. Clients halve their logs, so the sample may be a quarter of this size.
    */
-  private static final int CALLS_SEARCHED_MAX = 300_000;
+  private static final int CHECKED_CALLS_MAX = 300_000;
 
   /** Minimum log capacity per client, regardless of the number of clients. */
   private static final int CALLS_KEPT_MIN = 64;
 
-  private record Instant(long nanos, boolean end, CallLog calls, int call, int client) {}
+  private record CallEvent(long nanos, boolean end, CallLog calls, int call, int client) {}
 
   private HistoryCheck() {}
 
   /** Creates a log sized for one client's share of the checked calls. */
   static CallLog log(CompareOptions options) {
-    int share = CALLS_SEARCHED_MAX / options.clients();
+    int share = CHECKED_CALLS_MAX / options.clients();
     return new CallLog(options.keys(), Math.max(CALLS_KEPT_MIN, share));
-  }
-
-  static HistoryVerdict check(CompareOptions options, Workload workload, ContenderGroup group) {
-    byte[] diary =
-        group
-            .target()
-            .readLinearizable(CounterMachine.diary())
-            .orTimeout(60, TimeUnit.SECONDS)
-            .join();
-    return verdict(options, workload.clients(), diary, group.statesAgree());
   }
 
   /** Checks the given calls against the final state. */
   static HistoryVerdict verdict(
-      CompareOptions options, List<Workload.Client> clients, byte[] diary, boolean statesAgree) {
+      CompareOptions options,
+      List<Workload.Client> clients,
+      byte[] clientStats,
+      boolean statesAgree) {
     List<String> problems = new ArrayList<>();
     long lost = 0;
     long duplicates = 0;
-    int keys = options.keys();
+
     for (Workload.Client client : clients) {
       CallLog calls = client.calls();
-      keys = Math.min(keys, calls.keysKept());
+
       long acknowledged = calls.writesAcknowledged();
       long possible = calls.writesPossible();
-      long applied = Bytes.getLong(diary, client.id() * 24 + 8);
-      long repeated = Bytes.getLong(diary, client.id() * 24 + 16);
+      long applied = Bytes.getLong(clientStats, client.id() * 24 + 8);
+      long repeated = Bytes.getLong(clientStats, client.id() * 24 + 16);
       lost += Math.max(0, acknowledged - (applied - repeated));
       duplicates += repeated;
       if (applied - repeated > possible) {
@@ -69,63 +61,63 @@ final class HistoryCheck {
                 + client.id()
                 + ": "
                 + (applied - repeated)
-                + " writes were applied, only "
+                + " writes were applied, but at most "
                 + possible
-                + " can have been");
+                + " were expected");
       }
     }
-    History history = history(clients, keys, options.conditions().readsAreLinearizable());
+    History history = history(options, clients);
     Verdict linearizable = Linearizability.check(history, Models.counter());
     if (!linearizable.passed()) {
       problems.add(linearizable.text());
     }
     if (!statesAgree) {
-      problems.add("the replicas do not hold the same state");
+      problems.add("the replicas have different states");
     }
     return new HistoryVerdict(
         history.size(), linearizable.passed(), lost, duplicates, statesAgree, problems);
   }
 
   /**
-   * Builds the time-ordered history of the first {@code keys} keys. Omits reads if they may be
-   * stale.
+   * Builds the time-ordered history of the keys that all clients retained. Omits reads if they may
+   * be stale.
    */
-  private static History history(List<Workload.Client> clients, int keys, boolean reads) {
-    List<Instant> instants = new ArrayList<>();
+  static History history(CompareOptions options, List<Workload.Client> clients) {
+    int keys = clients.stream().mapToInt(client -> client.calls().keysKept()).min().orElse(0);
+    boolean reads = options.mode().readsAreLinearizable();
+    List<CallEvent> events = new ArrayList<>();
     for (Workload.Client client : clients) {
       CallLog calls = client.calls();
       for (int call = 0; call < calls.size(); call++) {
         if (calls.key(call) < keys && (reads || !calls.isRead(call))) {
-          instants.add(new Instant(calls.begunNanos(call), false, calls, call, client.id()));
-          if (calls.how(call) != CallLog.End.OPEN) {
-            instants.add(new Instant(calls.endedNanos(call), true, calls, call, client.id()));
+          events.add(new CallEvent(calls.startNanos(call), false, calls, call, client.id()));
+          if (calls.outcome(call) != CallLog.CallOutcome.OPEN) {
+            events.add(new CallEvent(calls.endNanos(call), true, calls, call, client.id()));
           }
         }
       }
     }
     // On a tie, invocations sort first, so that the calls count as concurrent.
-    instants.sort(Comparator.comparingLong(Instant::nanos).thenComparing(Instant::end));
+    events.sort(Comparator.comparingLong(CallEvent::nanos).thenComparing(CallEvent::end));
     History history = new History();
     int[][] ids = new int[clients.size()][];
     clients.forEach(client -> ids[client.id()] = new int[client.calls().size()]);
-    for (Instant instant : instants) {
-      int[] own = ids[instant.client];
-      if (!instant.end) {
-        own[instant.call] =
-            history.call(instant.client, call(instant.calls, instant.call), instant.nanos);
+    for (CallEvent event : events) {
+      int[] own = ids[event.client];
+      if (!event.end) {
+        own[event.call] = history.call(event.client, call(event.calls, event.call), event.nanos);
       } else {
-        end(history, own[instant.call], instant);
+        end(history, own[event.call], event);
       }
     }
     return history;
   }
 
-  private static void end(History history, int id, Instant instant) {
-    switch (instant.calls.how(instant.call)) {
-      case ANSWERED ->
-          history.ok(id, Long.toString(instant.calls.value(instant.call)), 0, instant.nanos);
-      case NOT_APPLIED -> history.fail(id, "not applied", instant.nanos);
-      case INDETERMINATE -> history.info(id, "indeterminate", instant.nanos);
+  private static void end(History history, int id, CallEvent event) {
+    switch (event.calls.outcome(event.call)) {
+      case ANSWERED -> history.ok(id, Long.toString(event.calls.value(event.call)), 0, event.nanos);
+      case NOT_APPLIED -> history.fail(id, "not applied", event.nanos);
+      case INDETERMINATE -> history.info(id, "indeterminate", event.nanos);
       case OPEN -> throw new IllegalStateException("an open call has no end");
     }
   }

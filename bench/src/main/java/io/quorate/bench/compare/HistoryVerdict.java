@@ -13,6 +13,7 @@ import java.util.List;
  * @param duplicates number of writes that were applied more than once
  * @param statesAgree whether all surviving replicas have the same state
  * @param problems descriptions of the violations, if any
+ * @param skipped the names of the components above that this run could not check
  */
 public record HistoryVerdict(
     long checked,
@@ -20,7 +21,19 @@ public record HistoryVerdict(
     long lost,
     long duplicates,
     boolean statesAgree,
-    List<String> problems) {
+    List<String> problems,
+    List<String> skipped) {
+
+  /** Creates the verdict of a run in which no check was skipped. */
+  public HistoryVerdict(
+      long checked,
+      boolean linearizable,
+      long lost,
+      long duplicates,
+      boolean statesAgree,
+      List<String> problems) {
+    this(checked, linearizable, lost, duplicates, statesAgree, problems, List.of());
+  }
 
   /** Returns true if the run passed all checks. */
   public boolean good() {

@@ -14,6 +14,7 @@ import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -67,13 +68,15 @@ public record Prices(
       double storedPerGigabyteMonth,
       double perGigabyteBetweenZones) {}
 
+  private static final int FILE_BYTES_MAX = 1 << 20;
+
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
 
   /**
    * Parses user files. Ignores the case of names, and rejects duplicate keys and trailing content.
    */
-  private static final ObjectMapper OF_USERS =
+  private static final ObjectMapper USER_JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
@@ -90,7 +93,7 @@ public record Prices(
     String file = "prices-" + tariff + ".json";
     try (InputStream in = Prices.class.getResourceAsStream(file)) {
       if (in == null) {
-        throw new IllegalArgumentException("there is no price file " + file);
+        throw new IllegalArgumentException("price file " + file + " does not exist");
       }
       return JSON.readValue(in, Prices.class);
     } catch (IOException e) {
@@ -105,19 +108,19 @@ public record Prices(
    */
   public static Prices read(Path file) {
     try {
-      return OF_USERS.readValue(TextFiles.read(file), Prices.class);
+      if (Files.size(file) > FILE_BYTES_MAX) {
+        throw new IllegalArgumentException("price file " + file + " is larger than 1 MiB");
+      }
+      return USER_JSON.readValue(TextFiles.read(file), Prices.class);
     } catch (NoSuchFileException e) {
-      throw new IllegalArgumentException("there is no price file " + file, e);
+      throw new IllegalArgumentException("price file " + file + " does not exist", e);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
-          ("the price file %s cannot be used: it must be a JSON object with the texts name, date,"
-               + " source, and the numbers perMillionWrites, perMillionReads, perGigabyteUp,"
-               + " perGigabyteDown, if wanted an object hosting as in docs/results.md, and nothing"
-               + " else; what is wrong begins in %s")
+          "invalid price file %s: error in %s. See docs/results.md for the format"
               .formatted(file, place(e)),
           e);
     } catch (IOException e) {
-      throw new IllegalArgumentException("the price file " + file + " cannot be read", e);
+      throw new IllegalArgumentException("cannot read price file " + file, e);
     }
   }
 

@@ -29,14 +29,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * requests on standard input, logs to a file, and exits whenever this process does.
  */
 final class ProcessReplica implements Replica {
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
   private static final int LAST_LINES = 8;
 
   /** Timeout for a paused or overloaded replica, after which its last status is used. */
   private static final int STATUS_SECONDS_MAX = 2;
 
   /** Flags that would make processes write over each other's files, or wait for a debugger. */
-  private static final List<String> OWN_FLAGS =
+  private static final List<String> PARENT_ONLY_FLAGS =
       List.of(
           "-agent", "-javaagent", "-Xrunjdwp", "-XX:StartFlightRecording", "-Dquorate.terminal");
 
@@ -47,11 +47,11 @@ final class ProcessReplica implements Replica {
   /** Created in advance, because any work done after a kill competes with the election. */
   private final CompletableFuture<Void> ended;
 
-  private final PrintStream questions;
+  private final PrintStream requests;
   private final Thread reader;
   private final AtomicLong numbers = new AtomicLong();
-  private final Map<Long, CompletableFuture<String>> asked = new ConcurrentHashMap<>();
-  private volatile boolean endWanted;
+  private final Map<Long, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
+  private volatile boolean exitExpected;
   private volatile boolean paused;
   private volatile boolean stalled;
   private volatile Status last = new Status(false, 0, 0, new TreeMap<>());
@@ -62,8 +62,8 @@ final class ProcessReplica implements Replica {
     this.log = log;
     this.process = process;
     this.ended = process.onExit().thenAccept(gone -> {});
-    this.questions = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-    this.reader = Thread.ofPlatform().name("answers-of-" + name).daemon().start(this::readAnswers);
+    this.requests = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
+    this.reader = Thread.ofPlatform().name("responses-" + name).daemon().start(this::readResponses);
   }
 
   /** Starts the process without waiting for it to be ready. */
@@ -82,7 +82,7 @@ final class ProcessReplica implements Replica {
       List<String> command = new ArrayList<>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
       flags.stream()
-          .filter(flag -> OWN_FLAGS.stream().noneMatch(flag::startsWith))
+          .filter(flag -> PARENT_ONLY_FLAGS.stream().noneMatch(flag::startsWith))
           .forEach(command::add);
       command.addAll(
           List.of(
@@ -108,51 +108,51 @@ final class ProcessReplica implements Replica {
             .toList());
   }
 
-  private void readAnswers() {
+  private void readResponses() {
     try (BufferedReader answers = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-        take(line);
+        handleLine(line);
       }
     } catch (IOException e) {
       // The process has exited. Pending requests are failed below.
-      endWanted |= !process.isAlive();
+      exitExpected |= !process.isAlive();
     }
-    for (CompletableFuture<String> answer : asked.values()) {
-      answer.completeExceptionally(new IOException(name + " is gone"));
+    for (CompletableFuture<String> answer : pending.values()) {
+      answer.completeExceptionally(new IOException(name + " has exited"));
     }
   }
 
-  private void take(String line) throws IOException {
+  private void handleLine(String line) throws IOException {
     if (!line.startsWith(ReplicaMain.ANSWER)) { // for example, a JVM warning
       Files.write(log, List.of(line), StandardOpenOption.APPEND);
       return;
     }
     String[] parts = line.split(" ", 3);
-    CompletableFuture<String> answer = asked.remove(Long.parseLong(parts[1]));
+    CompletableFuture<String> answer = pending.remove(Long.parseLong(parts[1]));
     if (answer != null) {
       answer.complete(parts[2]);
     }
   }
 
-  private String ask(String what, int secondsMax) {
+  private String request(String what, int secondsMax) {
     CompletableFuture<String> answer = new CompletableFuture<>();
     long number = numbers.incrementAndGet();
-    asked.put(number, answer);
-    synchronized (questions) {
-      questions.println(number + " " + what);
+    pending.put(number, answer);
+    synchronized (requests) {
+      requests.println(number + " " + what);
     }
     try {
       return answer.orTimeout(secondsMax, TimeUnit.SECONDS).join();
     } finally {
-      asked.remove(number);
+      pending.remove(number);
     }
   }
 
   /** Waits until the replica is listening or the startup timeout expires. */
   void awaitStart() {
-    for (int waited = 0; waited < PATIENCE_SECONDS; waited += STATUS_SECONDS_MAX) {
+    for (int waited = 0; waited < TIMEOUT_SECONDS; waited += STATUS_SECONDS_MAX) {
       try {
-        String unused = ask(ReplicaMain.STATUS, STATUS_SECONDS_MAX);
+        String unused = request(ReplicaMain.STATUS, STATUS_SECONDS_MAX);
         return;
       } catch (CompletionException e) {
         check();
@@ -166,23 +166,24 @@ final class ProcessReplica implements Replica {
     if (process.isAlive() && !paused) {
       try {
         last =
-            ReplicaMain.JSON.readValue(ask(ReplicaMain.STATUS, STATUS_SECONDS_MAX), Status.class);
+            ReplicaMain.JSON.readValue(
+                request(ReplicaMain.STATUS, STATUS_SECONDS_MAX), Status.class);
       } catch (CompletionException e) {
         check();
       } catch (IOException e) {
-        throw new UncheckedIOException(name + " answered what nobody understands", e);
+        throw new UncheckedIOException(name + " sent a malformed status", e);
       }
     }
     return last;
   }
 
   @Override
-  public byte[] diary() {
+  public byte[] clientStats() {
     try {
-      return Base64.getDecoder().decode(ask(ReplicaMain.DIARY, PATIENCE_SECONDS));
+      return Base64.getDecoder().decode(request(ReplicaMain.CLIENT_STATS, TIMEOUT_SECONDS));
     } catch (CompletionException e) {
       check();
-      throw new IllegalStateException(name + " did not tell its state: " + e.getCause(), e);
+      throw new IllegalStateException(name + " did not report its state: " + e.getCause(), e);
     }
   }
 
@@ -193,7 +194,7 @@ final class ProcessReplica implements Replica {
    */
   @Override
   public void check() {
-    if (process.isAlive() || endWanted) {
+    if (process.isAlive() || exitExpected) {
       return;
     }
     String lines;
@@ -205,17 +206,17 @@ final class ProcessReplica implements Replica {
       lines = "its output cannot be read: " + e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      lines = "its output was not waited for";
+      lines = "interrupted while reading its output";
     }
     throw new ContenderFailure(
-        "%s ended by itself with status %s; the end of %s:%n%s"
+        "%s exited unexpectedly with status %s. Last lines of %s:%n%s"
             .formatted(name, process.exitValue(), log, lines));
   }
 
   /** Sends SIGKILL. */
   @Override
   public CompletableFuture<Void> abort() {
-    endWanted = true;
+    exitExpected = true;
     cpuNanos();
     process.destroyForcibly();
     return ended;
@@ -240,13 +241,13 @@ final class ProcessReplica implements Replica {
   @Override
   public void stallDisk() {
     stalled = true;
-    var unused = ask(ReplicaMain.STALL_DISK, PATIENCE_SECONDS);
+    var unused = request(ReplicaMain.STALL_DISK, TIMEOUT_SECONDS);
   }
 
   @Override
-  public void freeDisk() {
+  public void resumeDisk() {
     if (stalled) {
-      var unused = ask(ReplicaMain.FREE_DISK, PATIENCE_SECONDS);
+      var unused = request(ReplicaMain.RESUME_DISK, TIMEOUT_SECONDS);
       stalled = false;
     }
   }
@@ -259,7 +260,7 @@ final class ProcessReplica implements Replica {
         throw new IllegalStateException("kill " + signal + " of " + name + " failed: " + status);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("this system has no command kill", e);
+      throw new UncheckedIOException("cannot run the kill command", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while signalling " + name, e);
@@ -272,5 +273,15 @@ final class ProcessReplica implements Replica {
       process.info().totalCpuDuration().ifPresent(used -> cpuNanos = used.toNanos());
     }
     return cpuNanos;
+  }
+
+  @Override
+  public long compileMillis() {
+    try {
+      return Long.parseLong(request(ReplicaMain.COMPILE_TIME, TIMEOUT_SECONDS));
+    } catch (CompletionException e) {
+      check();
+      throw new ContenderFailure(name + " is not responding. See " + log, e);
+    }
   }
 }

@@ -3,10 +3,13 @@
 package io.quorate.bench.compare;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
 import io.quorate.api.Role;
+import io.quorate.core.log.Bytes;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -27,7 +30,7 @@ final class QuorateContender implements Contender {
   private static final String S3_LEASE = "2 s";
 
   /** The settings that differ for each run. */
-  private static final List<String> OF_A_RUN =
+  private static final List<String> PER_RUN_KEYS =
       List.of(
           "quorate.group",
           "quorate.members",
@@ -53,7 +56,7 @@ final class QuorateContender implements Contender {
         new GroupSetup(
             backend,
             "compare",
-            "nowhere",
+            "unused",
             ports,
             List.of(),
             Collections.nCopies(options.replicas(), ports),
@@ -62,25 +65,19 @@ final class QuorateContender implements Contender {
             backend.equals("s3")
                 ? new GroupSetup.Store(urls, options.store().bucket(), "prefix", true)
                 : null,
-            options.conditions(),
-            options.settings());
+            options.mode(),
+            options.settings(),
+            options.customMachine());
     QuorateConfig unused = config(setup, 1, ports);
   }
 
   @Override
-  public String parts() {
-    return backend.equals("s3")
-        ? "AWS SDK over HTTP, gRPC on loopback"
-        : "gRPC on loopback, log on disk";
-  }
-
-  @Override
-  public Description describe(GroupSetup setup) {
+  public ContenderDescription describe(GroupSetup setup) {
     String settings =
         setup.settings().entrySet().stream()
             .map(Object::toString)
             .collect(Collectors.joining(", "));
-    return new Description(durability(setup), settings, everySetting(setup));
+    return new ContenderDescription(durability(setup), settings, effectiveSettings(setup));
   }
 
   private static String durability(GroupSetup setup) {
@@ -91,11 +88,11 @@ final class QuorateContender implements Contender {
     return store.embedded() ? "fsync of the embedded store" : "the object store's";
   }
 
-  private SortedMap<String, String> everySetting(GroupSetup setup) {
+  private SortedMap<String, String> effectiveSettings(GroupSetup setup) {
     SortedMap<String, String> all = new TreeMap<>();
     String text = config(setup, 1, setup.ports()).effective();
     for (Map.Entry<String, ConfigValue> each : ConfigFactory.parseString(text).entrySet()) {
-      if (OF_A_RUN.stream().noneMatch(each.getKey()::startsWith)) {
+      if (PER_RUN_KEYS.stream().noneMatch(each.getKey()::startsWith)) {
         all.put(each.getKey(), String.valueOf(each.getValue().unwrapped()));
       }
     }
@@ -105,20 +102,31 @@ final class QuorateContender implements Contender {
   @Override
   public Replica start(GroupSetup setup, int node) {
     StallableDisk disk = new StallableDisk();
-    return new Node(
+    CustomMachine custom = setup.customMachine();
+    return new LocalReplica(
         QuorateNode.start(
-            config(setup, node, setup.doors().get(node - 1)),
-            setup.machine(),
-            disk::under,
-            network -> setup.isWired() ? new WiredNetwork(network) : network),
-        disk);
+            config(setup, node, setup.dialPorts().get(node - 1)),
+            custom == null ? setup.machine() : custom.newMachine(),
+            disk::wrap,
+            network -> setup.isProxied() ? new ProxiedNetwork(network) : network),
+        disk,
+        custom != null);
   }
 
   @Override
-  public Target connect(GroupSetup setup) {
-    return new LogTarget(
-        QuorateClient.connect(config(setup, 1, setup.ports()).groupConfig()),
-        setup.conditions().consistency());
+  public LoadClient connect(GroupSetup setup) {
+    return new QuorateLoadClient(
+        QuorateClient.connect(
+            config(setup, 1, setup.ports()).groupConfig(), setup.mode().clientSettings()),
+        setup.mode().consistency(),
+        setup.customMachine() == null ? Receipt::result : QuorateContender::encodeIndex);
+  }
+
+  /** Returns the result of a write as {@link CustomDriver} expects it. */
+  private static byte[] encodeIndex(Receipt receipt) {
+    byte[] bytes = new byte[Long.BYTES];
+    Bytes.putLong(bytes, 0, receipt.index());
+    return bytes;
   }
 
   private QuorateConfig config(GroupSetup setup, int node, List<Integer> ports) {
@@ -134,17 +142,17 @@ final class QuorateContender implements Contender {
           group = %s
           backend = %s
           members {%s }
-          data-dir = "%s"
+          data-dir = %s
         }
         """
-            .formatted(setup.group(), backend, members, setup.directory().replace("\\", "\\\\")));
+            .formatted(setup.group(), backend, members, ConfigUtil.quoteString(setup.directory())));
     GroupSetup.Store store = setup.store();
     if (store != null) {
       hocon.append(section(store, store.urls().get(node - 1)));
     } else if (!setup.synced()) {
       hocon.append("quorate.disk.durability = os\n");
     }
-    if (setup.conditions().consistency() instanceof ReadConsistency.Lease) {
+    if (setup.mode().consistency() instanceof ReadConsistency.Lease) {
       hocon.append(
           store == null
               ? "quorate." + backend + ".lease-reads = true\n"
@@ -154,20 +162,38 @@ final class QuorateContender implements Contender {
   }
 
   private static String section(GroupSetup.Store store, String url) {
-    // Disable the PUT rate limit, because the comparison measures the cost of PUTs.
+    // The startup probe takes several seconds per replica, and the embedded server is known to
+    // pass.
+
     return """
     quorate.s3 {
       bucket = "%s"
       prefix = "%s"
       endpoint = "%s"
       credentials = %s
-      max-puts-per-second = 0
+      probe = %s
     }
     """
-        .formatted(store.bucket(), store.prefix(), url, store.embedded() ? "none" : "chain");
+        .formatted(
+            store.bucket(),
+            store.prefix(),
+            url,
+            store.embedded() ? "none" : "chain",
+            !store.embedded());
   }
 
-  private record Node(QuorateNode node, StallableDisk disk) implements Replica {
+  private record LocalReplica(QuorateNode node, StallableDisk disk, boolean customMachine)
+      implements Replica {
+    /** Fails early if a user's state machine hangs or is not deterministic. */
+    @Override
+    public void check() {
+      String reason =
+          customMachine ? node.status().protocol().details().get(ReplicaReport.SUSPENDED) : null;
+      if (reason != null) {
+        throw new ContenderFailure("a replica is suspended: " + reason);
+      }
+    }
+
     @Override
     public Status status() {
       ReplicaReport report = node.status();
@@ -179,9 +205,9 @@ final class QuorateContender implements Contender {
     }
 
     @Override
-    public byte[] diary() {
+    public byte[] clientStats() {
       return node.log()
-          .read(CounterMachine.diary(), ReadConsistency.local(0))
+          .read(CounterMachine.clientStats(), ReadConsistency.local(0))
           .orTimeout(30, TimeUnit.SECONDS)
           .join();
     }
@@ -198,8 +224,8 @@ final class QuorateContender implements Contender {
     }
 
     @Override
-    public void freeDisk() {
-      disk.goOn();
+    public void resumeDisk() {
+      disk.resume();
     }
   }
 }

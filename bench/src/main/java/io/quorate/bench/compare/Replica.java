@@ -12,10 +12,10 @@ public interface Replica {
   Status status();
 
   /**
-   * Runs the {@link CounterMachine#diary()} query on the local state. The caller must ensure that
-   * the replica has caught up.
+   * Runs the {@link CounterMachine#clientStats()} query on the local state. The caller must ensure
+   * that the replica has caught up.
    */
-  byte[] diary();
+  byte[] clientStats();
 
   /**
    * Stops the replica as abruptly as possible, without notifying its peers.
@@ -31,7 +31,7 @@ public interface Replica {
    * @throws UnsupportedOperationException if it does not run in a separate process
    */
   default void pause() {
-    throw new UnsupportedOperationException("only a process of its own can be paused");
+    throw new UnsupportedOperationException("only a replica in a separate process can be paused");
   }
 
   /** Ends a pause. */
@@ -43,11 +43,12 @@ public interface Replica {
    * @throws UnsupportedOperationException if the replica's disk access cannot be intercepted
    */
   default void stallDisk() {
-    throw new UnsupportedOperationException("only a replica of ours can have its disk stalled");
+    throw new UnsupportedOperationException(
+        "disk stalls are supported only for Quorate's backends");
   }
 
   /** Ends a stall, if there is one. */
-  default void freeDisk() {}
+  default void resumeDisk() {}
 
   /**
    * Checks that the replica is still running.
@@ -55,6 +56,11 @@ public interface Replica {
    * @throws ContenderFailure if it exited unexpectedly
    */
   default void check() {}
+
+  /** Returns the JIT compilation time of its process, or 0 if it runs in this one. */
+  default long compileMillis() {
+    return 0;
+  }
 
   /** Returns the CPU time of its process, or 0 if it runs in this one. */
   default long cpuNanos() {
@@ -64,11 +70,11 @@ public interface Replica {
   /**
    * The status that a replica reports.
    *
-   * @param leads whether it considers itself the leader
+   * @param isLeader whether it considers itself the leader
    * @param epoch its highest known epoch, which distinguishes leaders, or 0 if not reported
    * @param applied its applied log position, in a contender-specific unit that is comparable within
    *     the group
    * @param counters its counters since startup, named as in {@code docs/metrics.md}; may be empty
    */
-  record Status(boolean leads, long epoch, long applied, SortedMap<String, Long> counters) {}
+  record Status(boolean isLeader, long epoch, long applied, SortedMap<String, Long> counters) {}
 }

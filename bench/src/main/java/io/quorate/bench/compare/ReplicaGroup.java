@@ -2,16 +2,10 @@
 
 package io.quorate.bench.compare;
 
-import io.quorate.bench.TempDirectories;
-import io.quorate.s3.endpoint.Faults;
-import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.core.port.ReplicaReport;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,30 +17,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A real replica group on free local ports, with a temporary data directory and a network client.
  */
 final class ReplicaGroup implements ContenderGroup {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Generous, because class loading is slow when three JVMs start at once on a busy machine. */
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
 
-  private static final Faults ALL_THROTTLED = new Faults(1, 1, 0, 0, 0, 0, 1, 0);
-
-  private final Path directory;
-  private final @Nullable S3Endpoint endpoint;
-  private final Links links;
+  private final GroupResources resources;
   private final GroupSetup setup;
   private final Contender contender;
-  private final Waiting waiting;
+  private final ConditionPoller poller;
 
   /** The running replicas by member number, counting from 1. */
   private final SortedMap<Integer, Replica> replicas = new ConcurrentSkipListMap<>();
 
-  private final Target target;
+  private final LoadClient target;
 
   /** The shutdown futures of the aborted replicas. */
   private final List<CompletableFuture<Void>> ends = new CopyOnWriteArrayList<>();
@@ -54,32 +43,24 @@ final class ReplicaGroup implements ContenderGroup {
   /** The CPU time of the aborted replicas. */
   private long killedCpuNanos;
 
-  private final SortedMap<String, Long> countedByTheDead = new TreeMap<>();
-  private int struck;
+  private final SortedMap<String, Long> killedCounters = new TreeMap<>();
+  private int faultTarget;
 
-  private ReplicaGroup(
-      Path directory,
-      @Nullable S3Endpoint endpoint,
-      Links links,
-      GroupSetup setup,
-      Contender contender,
-      Path logs) {
-    this.directory = directory;
-    this.endpoint = endpoint;
-    this.links = links;
+  private ReplicaGroup(GroupResources resources, GroupSetup setup, Contender contender, Path logs) {
+    this.resources = resources;
     this.setup = setup;
     this.contender = contender;
-    this.waiting = new Waiting(setup.contender(), this::check, System::nanoTime);
+    this.poller = new ConditionPoller(setup.contender(), this::check, System::nanoTime);
     try {
       for (int node = 1; node <= setup.ports().size(); node++) {
         replicas.put(
             node,
-            isHere() ? contender.start(setup, node) : ProcessReplica.start(setup, node, logs));
+            isInProcess() ? contender.start(setup, node) : ProcessReplica.start(setup, node, logs));
       }
       // Wait for startup. A client that cannot reach a replica would switch to its proxy address,
       // which a partition later cuts.
       for (Replica replica : replicas.values()) {
-        if (setup.isWired() && replica instanceof ProcessReplica process) {
+        if (setup.isProxied() && replica instanceof ProcessReplica process) {
           process.awaitStart();
         }
       }
@@ -94,113 +75,41 @@ final class ReplicaGroup implements ContenderGroup {
   static ContenderGroup start(String name, CompareOptions options) {
     try {
       Contender contender = Contenders.named(name);
-      Path directory = Files.createTempDirectory("quorate-compare-");
-      S3Endpoint endpoint = null;
-      if (name.equals("s3") && options.store().url() == null) {
-        endpoint =
-            S3Endpoint.start(
-                S3Endpoint.Options.DEFAULT
-                    .withFolder(directory.resolve("objects"))
-                    .withBucket(options.store().bucket())
-                    .withLatency(options.store().latency()));
+      GroupResources resources = new GroupResources(options);
+      try {
+        return new ReplicaGroup(
+            resources,
+            resources.allocate(name, contender.extraPorts()),
+            contender,
+            options.report().resolve("replicas"));
+      } catch (IOException | RuntimeException e) {
+        resources.close();
+        throw e;
       }
-      Links links = new Links();
-      return new ReplicaGroup(
-          directory,
-          endpoint,
-          links,
-          setup(name, contender.morePorts(), options, directory, endpoint, links),
-          contender,
-          options.report().resolve("replicas"));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot prepare files for the comparison", e);
+      throw new ContenderFailure("cannot set up the " + name + " group: " + e, e);
     }
-  }
-
-  private static GroupSetup setup(
-      String name,
-      int morePorts,
-      CompareOptions options,
-      Path directory,
-      @Nullable S3Endpoint endpoint,
-      Links links)
-      throws IOException {
-    List<Integer> free = FreePorts.of(options.replicas() * (1 + morePorts));
-    List<Integer> ports = free.subList(0, options.replicas());
-    List<List<Integer>> more = new ArrayList<>();
-    for (int from = ports.size(); more.size() < ports.size(); from += morePorts) {
-      more.add(free.subList(from, from + morePorts));
-    }
-    List<List<Integer>> doors = Collections.nCopies(ports.size(), ports);
-    List<String> urls =
-        Collections.nCopies(
-            ports.size(),
-            String.valueOf(endpoint == null ? options.store().url() : endpoint.uri()));
-    if (options.fault() == CompareOptions.Fault.PARTITION_LEADER) {
-      doors = doors(links, ports);
-      urls = endpoint == null ? urls : storeDoors(links, ports.size(), endpoint.port());
-    }
-    GroupSetup.Store store =
-        name.equals("s3")
-            ? new GroupSetup.Store(
-                urls,
-                options.store().bucket(),
-                directory.getFileName().toString(),
-                endpoint != null)
-            : null;
-    return new GroupSetup(
-        name,
-        "compare",
-        directory.toString(),
-        ports,
-        more,
-        doors,
-        options.keys(),
-        options.clients(),
-        store,
-        options.conditions(),
-        options.settings());
-  }
-
-  private static List<List<Integer>> doors(Links links, List<Integer> ports) throws IOException {
-    List<List<Integer>> doors = new ArrayList<>();
-    for (int from = 1; from <= ports.size(); from++) {
-      List<Integer> own = new ArrayList<>();
-      for (int to = 1; to <= ports.size(); to++) {
-        int port = ports.get(to - 1);
-        own.add(from == to ? port : links.open(from, to, port));
-      }
-      doors.add(own);
-    }
-    return doors;
-  }
-
-  private static List<String> storeDoors(Links links, int replicas, int port) throws IOException {
-    List<String> urls = new ArrayList<>();
-    for (int from = 1; from <= replicas; from++) {
-      urls.add("http://127.0.0.1:" + links.open(from, 0, port));
-    }
-    return urls;
   }
 
   @Override
-  public Target target() {
+  public LoadClient target() {
     return target;
   }
 
   @Override
-  public Description describe() {
+  public ContenderDescription describe() {
     return contender.describe(setup);
   }
 
   @Override
-  public boolean isHere() {
-    return setup.conditions().layout() == Conditions.Layout.LOCAL;
+  public boolean isInProcess() {
+    return setup.mode().layout() == RunMode.Layout.LOCAL;
   }
 
   @Override
-  public Path files() {
-    return directory;
+  public long compileMillis() {
+    return JvmControl.compileMillis()
+        + replicas.values().stream().mapToLong(Replica::compileMillis).sum();
   }
 
   @Override
@@ -215,19 +124,16 @@ final class ReplicaGroup implements ContenderGroup {
 
   @Override
   public String awaitLeader() {
-    waiting.until("no replica became leader", START_NANOS, () -> leader() != 0);
-    // A linearizable read succeeds only once the leader serves.
-    waiting.until("the leader does not serve", START_NANOS, this::serves);
+    poller.until("no replica became leader", START_NANOS, () -> leader() != 0);
+
+    poller.until("the leader did not accept requests", START_NANOS, this::serves);
     int leader = leader();
-    return leader == 0 ? "nobody" : "n" + leader;
+    return leader == 0 ? "unknown" : "n" + leader;
   }
 
   private boolean serves() {
     try {
-      target
-          .readLinearizable(CounterMachine.valueOf(0))
-          .orTimeout(PATIENCE_NANOS, TimeUnit.NANOSECONDS)
-          .join();
+      target.probe().orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS).join();
       return true;
     } catch (CompletionException e) {
       return false;
@@ -237,7 +143,7 @@ final class ReplicaGroup implements ContenderGroup {
   /** Returns the number of a member that considers itself the leader, or 0 if there is none. */
   private int leader() {
     for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
-      if (each.getValue().status().leads()) {
+      if (each.getValue().status().isLeader()) {
         return each.getKey();
       }
     }
@@ -245,60 +151,57 @@ final class ReplicaGroup implements ContenderGroup {
   }
 
   @Override
-  public String strike(CompareOptions.Fault fault) {
-    if (fault == CompareOptions.Fault.S3_503 && endpoint != null) {
-      endpoint.setFaults(ALL_THROTTLED);
+  public String injectFault(CompareOptions.Fault fault) {
+    if (fault == CompareOptions.Fault.S3_503) {
+      resources.throttleStore();
       return "503 to every request";
     }
-    waiting.until("no replica leads", PATIENCE_NANOS, () -> leader() != 0);
-    struck = leader();
-    Replica replica = replicas.get(struck);
+    poller.until("no replica became leader", TIMEOUT_NANOS, () -> leader() != 0);
+    faultTarget = leader();
+    Replica replica = replicas.get(faultTarget);
     if (replica == null) {
-      return "nobody led";
+      return "skipped, because there was no leader";
     }
     return switch (fault) {
       case KILL_LEADER -> kill(replica);
       case PAUSE_LEADER -> {
         replica.pause();
-        yield "paused the leader n" + struck;
+        yield "paused the leader n" + faultTarget;
       }
       case PARTITION_LEADER -> {
-        links.cut(struck);
-        yield "cut off the leader n" + struck;
+        resources.isolate(faultTarget);
+        yield "cut off the leader n" + faultTarget;
       }
       case STALL_DISK -> {
         replica.stallDisk();
-        yield "stalled the disk of the leader n" + struck;
+        yield "stalled the disk of the leader n" + faultTarget;
       }
       case S3_503, NONE -> "none";
     };
   }
 
   private synchronized String kill(Replica replica) {
-    countedByTheDead.putAll(replica.status().counters());
+    killedCounters.putAll(replica.status().counters());
     killedCpuNanos += replica.cpuNanos();
     ends.add(replica.abort());
-    replicas.remove(struck);
-    return (isHere() ? "killed the leader n" : "SIGKILL to the leader n") + struck;
+    replicas.remove(faultTarget);
+    return (isInProcess() ? "killed the leader n" : "SIGKILL to the leader n") + faultTarget;
   }
 
   @Override
   public String heal() {
-    if (endpoint != null) {
-      endpoint.setFaults(Faults.NONE);
-    }
-    links.mend();
-    Replica replica = replicas.get(struck);
+    resources.heal();
+    Replica replica = replicas.get(faultTarget);
     if (replica != null) {
       replica.resume();
-      replica.freeDisk();
+      replica.resumeDisk();
     }
-    return "the fault is over";
+    return "removed the fault";
   }
 
   @Override
   public SortedMap<String, Long> counters() {
-    SortedMap<String, Long> sums = new TreeMap<>(countedByTheDead);
+    SortedMap<String, Long> sums = new TreeMap<>(killedCounters);
     for (Replica each : replicas.values()) {
       each.status().counters().forEach((name, count) -> sums.merge(name, count, Long::sum));
     }
@@ -312,17 +215,50 @@ final class ReplicaGroup implements ContenderGroup {
 
   @Override
   public boolean statesAgree() {
+    if (setup.customMachine() != null) {
+      awaitVerifiedResults();
+      return true;
+    }
+    // A call that timed out may be applied while the states are being read. Divergence is
+    // permanent,
+    // so a second comparison cannot hide it.
+    for (int attempt = 0; attempt < 2; attempt++) {
+      if (countersAgree()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Waits until each replica has verified all its results against a majority. */
+  private void awaitVerifiedResults() {
+    long applied = highestApplied();
+    awaitCatchUp();
+    replicas.forEach((node, replica) ->
+        poller.until(
+            "a majority did not confirm the results of n" + node,
+            TIMEOUT_NANOS,
+            () ->
+                replica.status().counters().getOrDefault(ReplicaReport.VERIFIED_INDEX, 0L)
+                    >= applied));
+  }
+
+  private void awaitCatchUp() {
     for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
       // Wait until every replica has applied at least what the leader has applied now.
-      waiting.untilApplied(
+      poller.untilApplied(
           "n" + each.getKey(),
           () -> each.getValue().status().applied(),
           highestApplied(),
-          PATIENCE_NANOS);
+          TIMEOUT_NANOS);
     }
+  }
+
+  private boolean countersAgree() {
+    awaitCatchUp();
     byte[] first = null;
     for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
-      byte[] state = each.getValue().diary();
+      byte[] state = each.getValue().clientStats();
       if (first != null && !Arrays.equals(first, state)) {
         return false;
       }
@@ -340,7 +276,7 @@ final class ReplicaGroup implements ContenderGroup {
     replicas.clear();
     CompletableFuture<Void> all = CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
     try {
-      all.get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+      all.get(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -350,14 +286,13 @@ final class ReplicaGroup implements ContenderGroup {
 
   @Override
   public void close() {
-    heal();
-    target.close();
-    stopReplicas();
-    contender.cleanUp(setup);
-    links.close();
-    if (endpoint != null) {
-      endpoint.close();
+    try (resources) {
+      try (target) {
+        heal();
+      } finally {
+        stopReplicas();
+        contender.cleanUp(setup);
+      }
     }
-    TempDirectories.delete(directory);
   }
 }

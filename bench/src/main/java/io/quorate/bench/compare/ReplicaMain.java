@@ -20,9 +20,10 @@ import java.util.Locale;
 public final class ReplicaMain {
   static final String ANSWER = "answer ";
   static final String STATUS = "status";
-  static final String DIARY = "diary";
+  static final String CLIENT_STATS = "client-stats";
+  static final String COMPILE_TIME = "compile-time";
   static final String STALL_DISK = "stall-disk";
-  static final String FREE_DISK = "free-disk";
+  static final String RESUME_DISK = "free-disk";
   private static final String DONE = "done";
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -51,7 +52,7 @@ public final class ReplicaMain {
     } catch (IOException | RuntimeException e) {
       e.printStackTrace(System.err);
       // Print the reason last, because the user sees only the end of the output.
-      System.err.println("it cannot go on: " + e.getMessage());
+      System.err.println("fatal error: " + e.getMessage());
     } finally {
       // Exit as in a crash, without notifying peers or waiting for library threads.
       Runtime.getRuntime().halt(status);
@@ -59,9 +60,9 @@ public final class ReplicaMain {
   }
 
   private static void serve(Replica replica, PrintStream answers) throws IOException {
-    BufferedReader questions =
+    BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = questions.readLine(); line != null; line = questions.readLine()) {
+    for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       int blank = line.indexOf(' ');
       String answer = answer(replica, line.substring(blank + 1));
       answers.println(ANSWER + line.substring(0, blank) + " " + answer);
@@ -69,15 +70,17 @@ public final class ReplicaMain {
     }
   }
 
-  private static String answer(Replica replica, String question) throws IOException {
-    return switch (question) {
-      case DIARY -> Base64.getEncoder().encodeToString(replica.diary());
+  private static String answer(Replica replica, String request) throws IOException {
+    replica.check();
+    return switch (request) {
+      case CLIENT_STATS -> Base64.getEncoder().encodeToString(replica.clientStats());
+      case COMPILE_TIME -> Long.toString(JvmControl.compileMillis());
       case STALL_DISK -> {
         replica.stallDisk();
         yield DONE;
       }
-      case FREE_DISK -> {
-        replica.freeDisk();
+      case RESUME_DISK -> {
+        replica.resumeDisk();
         yield DONE;
       }
       default -> JSON.writeValueAsString(replica.status());

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * failing. Reads continue, as they would from the page cache. Thread-safe.
  */
 final class StallableDisk {
-  private final Object turn = new Object();
+  private final Object lock = new Object();
   private volatile boolean stalled;
 
   /** Blocks all writes. */
@@ -31,10 +31,10 @@ final class StallableDisk {
   }
 
   /** Ends the stall and releases the blocked writes. */
-  void goOn() {
-    synchronized (turn) {
+  void resume() {
+    synchronized (lock) {
       stalled = false;
-      turn.notifyAll();
+      lock.notifyAll();
     }
   }
 
@@ -43,10 +43,10 @@ final class StallableDisk {
       return;
     }
     boolean interrupted = false;
-    synchronized (turn) {
+    synchronized (lock) {
       while (stalled) {
         try {
-          turn.wait();
+          lock.wait();
         } catch (InterruptedException e) {
           // I/O on a hung disk is uninterruptible too.
           interrupted = true;
@@ -59,20 +59,20 @@ final class StallableDisk {
   }
 
   /** Wraps an engine so that stalls affect it. */
-  StorageEngine under(StorageEngine engine) {
-    return new Engine(engine);
+  StorageEngine wrap(StorageEngine engine) {
+    return new StallableEngine(engine);
   }
 
-  private final class Engine implements StorageEngine {
+  private final class StallableEngine implements StorageEngine {
     private final StorageEngine real;
 
-    Engine(StorageEngine real) {
+    StallableEngine(StorageEngine real) {
       this.real = real;
     }
 
     @Override
     public Opened open(Path directory, GroupId group, NodeId node, String backend) {
-      return new Files(real.open(directory, group, node, backend));
+      return new StallableStorage(real.open(directory, group, node, backend));
     }
 
     @Override
@@ -81,13 +81,13 @@ final class StallableDisk {
     }
   }
 
-  private final class Files implements StorageEngine.Opened {
+  private final class StallableStorage implements StorageEngine.Opened {
     private final StorageEngine.Opened real;
     private final LogStore log;
 
-    Files(StorageEngine.Opened real) {
+    StallableStorage(StorageEngine.Opened real) {
       this.real = real;
-      this.log = new Log(real.log());
+      this.log = new StallableLog(real.log());
     }
 
     @Override
@@ -116,10 +116,10 @@ final class StallableDisk {
     }
   }
 
-  private final class Log implements LogStore {
+  private final class StallableLog implements LogStore {
     private final LogStore real;
 
-    Log(LogStore real) {
+    StallableLog(LogStore real) {
       this.real = real;
     }
 

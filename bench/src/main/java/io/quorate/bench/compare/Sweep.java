@@ -71,14 +71,21 @@ public record Sweep(String option, List<Point> points) {
         };
     if (equals < 0 || change == null || equals == text.length() - 1) {
       throw new IllegalArgumentException(
-          "--sweep must be clients=, replicas=, payload= or linger= and values with commas between,"
-              + " such as clients=1,16,64; was \""
+          "--sweep must be clients=, replicas=, payload= or linger= followed by comma-separated"
+              + " values, such as clients=1,16,64; was \""
               + text
               + "\"");
     }
     if (option.equals("linger") && !base.backends().contains("s3")) {
+      throw new IllegalArgumentException("--sweep linger applies only to s3. Add s3 to --backends");
+    }
+    if (base.deployment().runningGroup() != null
+        && (option.equals("replicas") || option.equals("linger"))) {
       throw new IllegalArgumentException(
-          "--sweep linger needs s3 among --backends: others have none");
+          "--sweep " + option + " cannot change a running group. Sweep clients or payload");
+    }
+    if (base.customMachine() != null && option.equals("payload")) {
+      throw new IllegalArgumentException("--sweep payload cannot be combined with --machine");
     }
     List<Point> points = new ArrayList<>();
     for (String each : text.substring(equals + 1).split(",", -1)) {
@@ -90,19 +97,19 @@ public record Sweep(String option, List<Point> points) {
         points.add(new Point(value, change.of(base, value)));
       } catch (NumberFormatException e) {
         throw new IllegalArgumentException(
-            "--sweep " + option + " needs numbers from 1 on, \"" + value + "\" is none", e);
+            "--sweep " + option + " needs positive integers, was \"" + value + "\"", e);
       }
     }
     return new Sweep(option, points);
   }
 
   /** Runs the comparison at each point in order. */
-  public List<Run> run(Comparison.Progress progress) throws InterruptedException {
-    List<Run> runs = new ArrayList<>();
+  public List<SweepRun> run(Comparison.Progress progress) throws InterruptedException {
+    List<SweepRun> runs = new ArrayList<>();
     for (Point point : points) {
       progress.point(option, point.label);
-      for (Measured measured : new Comparison(point.options, progress).run()) {
-        runs.add(new Run(point.label, point.options, measured));
+      for (RunResult measured : new Comparison(point.options, progress).run()) {
+        runs.add(new SweepRun(point.label, point.options, measured));
       }
     }
     return runs;
@@ -129,7 +136,7 @@ public record Sweep(String option, List<Point> points) {
       return value;
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
-          "--sweep linger needs times such as 0ms or 20ms, \"" + value + "\" is none", e);
+          "--sweep linger needs durations such as 0ms or 20ms, was \"" + value + "\"", e);
     }
   }
 
@@ -144,6 +151,7 @@ public record Sweep(String option, List<Point> points) {
         base.backends(),
         replicas == 0 ? base.replicas() : replicas,
         base.warmup(),
+        base.autoWarmup(),
         base.duration(),
         clients == 0 ? base.clients() : clients,
         base.ratePerSecond(),
@@ -156,6 +164,8 @@ public record Sweep(String option, List<Point> points) {
         base.report(),
         base.store(),
         settings,
-        base.conditions());
+        base.mode(),
+        base.deployment(),
+        base.customMachine());
   }
 }

@@ -13,7 +13,8 @@ import java.util.List;
  */
 public record Timeline(long intervalNanos, List<Long> answers, long faultNanos) {
   /** An empty timeline. */
-  public static final Timeline NONE = new Timeline(AnswerClock.INTERVAL_NANOS, List.of(), -1);
+  public static final Timeline NONE =
+      new Timeline(ThroughputRecorder.INTERVAL_NANOS, List.of(), -1);
 
   /** Copies the list. */
   public Timeline {

@@ -3,18 +3,23 @@
 package io.quorate.bench.compare;
 
 import io.quorate.api.error.ConsensusException;
-import io.quorate.core.log.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +30,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls, times and outcomes are recorded for the history check, for all keys or a sample.
  */
 final class Workload {
+  /**
+   * The pause after a failed call, so that immediate failures neither spin nor overflow the stack.
+   */
+  private static final long ERROR_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
   private final CompareOptions options;
-  private final Target target;
+  private final LoadClient target;
+  private final MachineDriver driver;
+  private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final List<Client> clients = new ArrayList<>();
   private final CountDownLatch ended;
   private final @Nullable ScheduledExecutorService timer;
@@ -36,20 +48,23 @@ final class Workload {
   private final LongAdder measured = new LongAdder();
   private final LongAdder indeterminate = new LongAdder();
   private final LongAdder refused = new LongAdder();
-  private final AnswerClock clock;
+  private final ThroughputRecorder clock;
   private final AtomicLong lastAnswerNanos = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
   private long startedNanos;
+  private Histogram latenciesBeforeFault = new Histogram(3);
+  private volatile @Nullable RuntimeException fatalError;
   private volatile boolean measuring;
   private volatile boolean gapWatched;
   private volatile boolean stopping;
   private volatile long answeredAtFault = -1;
 
-  Workload(CompareOptions options, Target target) {
+  Workload(CompareOptions options, LoadClient target, MachineDriver driver) {
+    this.driver = driver;
     this.options = options;
     this.target = target;
     this.ended = new CountDownLatch(options.clients());
-    this.clock = new AnswerClock(options.duration());
+    this.clock = new ThroughputRecorder(options.duration());
     this.timer =
         options.ratePerSecond() == 0
             ? null
@@ -67,7 +82,11 @@ final class Workload {
     startedNanos = System.nanoTime();
     lastAnswerNanos.set(startedNanos);
     for (Client client : clients) {
-      client.next();
+      if (options.mode().callers() == RunMode.Callers.BLOCKING) {
+        Thread.startVirtualThread(client::runBlocking);
+      } else {
+        client.next();
+      }
     }
   }
 
@@ -80,7 +99,8 @@ final class Workload {
   }
 
   /** Starts tracking the longest time without a response. */
-  void watchGap() {
+  void startGapTracking() {
+    latenciesBeforeFault = latencies.copy();
     long now = System.nanoTime();
     clock.fault(now);
     lastAnswerNanos.set(now);
@@ -92,7 +112,7 @@ final class Workload {
   /**
    * Returns true if no more calls have completed since the fault than could have been in flight.
    */
-  boolean unanswered() {
+  boolean awaitsRecovery() {
     return gapWatched && answered.sum() <= answeredAtFault + options.clients();
   }
 
@@ -100,16 +120,38 @@ final class Workload {
    * Stops the load and waits for each client's last call. Unanswered calls stay open in the
    * history.
    */
-  void stop() throws InterruptedException {
+  void stop(Duration timeout) throws InterruptedException {
     stopping = true;
-    if (!ended.await(60, TimeUnit.SECONDS)) {
+    if (!ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       // The history check treats the remaining calls as indeterminate.
-      noteAnswer(System.nanoTime());
+      recordResponse(System.nanoTime());
     }
     ScheduledExecutorService calls = timer;
     if (calls != null) {
       calls.shutdownNow();
     }
+  }
+
+  /** Stops the load and checks its history. */
+  HistoryVerdict stopAndVerify(ContenderGroup group) throws InterruptedException {
+    stop(Duration.ofSeconds(60));
+    check();
+    if (answered() == 0 && !firstError().isEmpty()) {
+      throw new ContenderFailure("all calls failed. The first error was: " + firstError());
+    }
+    return driver.verify(clients, group);
+  }
+
+  /** Rethrows an exception that stopped a client, such as one from a user's generator. */
+  void check() {
+    RuntimeException error = fatalError;
+    if (error != null) {
+      throw error;
+    }
+  }
+
+  private String firstError() {
+    return Objects.requireNonNull(firstError.get());
   }
 
   long answered() {
@@ -131,17 +173,16 @@ final class Workload {
         measuredNanos,
         measured.sum(),
         latencies.copy(),
+        latenciesBeforeFault,
         indeterminate.sum(),
         refused.sum(),
         longestGapNanos.get(),
-        timeline);
+        timeline,
+        clients.stream().mapToLong(client -> client.total).sum(),
+        firstError());
   }
 
-  List<Client> clients() {
-    return clients;
-  }
-
-  private void noteAnswer(long now) {
+  private void recordResponse(long now) {
     long before = lastAnswerNanos.getAndSet(now);
     if (gapWatched) {
       longestGapNanos.accumulateAndGet(now - before, Math::max);
@@ -154,7 +195,11 @@ final class Workload {
     private final SplittableRandom random;
     private final CallLog calls;
     private long number;
-    private long turns;
+    private long total;
+
+    // The call in flight.
+    private int key;
+    private boolean read;
 
     Client(int id, SplittableRandom random) {
       this.id = id;
@@ -180,8 +225,7 @@ final class Workload {
         call(System.nanoTime());
         return;
       }
-      long turn = turns++ * options.clients() + id;
-      long due = startedNanos + (long) (turn * 1e9 / options.ratePerSecond());
+      long due = nextDueNanos();
       long wait = due - System.nanoTime();
       if (wait <= 0) {
         call(due);
@@ -199,46 +243,101 @@ final class Workload {
       }
     }
 
-    private void call(long due) {
-      int key = random.nextInt(options.keys());
-      boolean read = options.readPercent() > 0 && random.nextInt(100) < options.readPercent();
-      long begun = System.nanoTime();
-      CompletableFuture<byte[]> answer;
-      if (read) {
-        calls.begin(key, true, begun);
-        answer = target.read(CounterMachine.valueOf(key));
-      } else {
-        calls.begin(key, false, begun);
-        byte[] command = CounterMachine.command(id, key, ++number, options.payloadBytes());
-        answer = target.write(id, command);
-      }
-      CompletableFuture<Void> unused =
-          answer.handle((bytes, failure) -> {
-            onEnd(due, bytes, failure);
-            return null;
-          });
+    private long nextDueNanos() {
+      long sequence = total * options.clients() + id;
+      return startedNanos + (long) (sequence * 1e9 / options.ratePerSecond());
     }
 
-    private void onEnd(long due, byte[] answer, Throwable failure) {
-      long now = System.nanoTime();
-      if (failure == null) {
-        calls.end(now, Bytes.getLong(answer, 0));
-        answered.increment();
-        noteAnswer(now);
-        if (measuring) {
-          measured.increment();
-          clock.answered(now);
-          latencies.recordValue(Math.min(now - due, latencies.getHighestTrackableValue()));
+    private void runBlocking() {
+      try {
+        while (!stopping) {
+          long due = timer == null ? System.nanoTime() : nextDueNanos();
+          TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+          if (!stopping) {
+            callAndWait(due);
+          }
         }
-      } else {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        boolean surelyNot =
-            cause instanceof ConsensusException refusal
-                && refusal.outcome() == ConsensusException.Outcome.NOT_APPLIED;
-        calls.fail(now, surelyNot);
-        (surelyNot ? refused : indeterminate).increment();
+        ended.countDown();
+      } catch (InterruptedException e) {
+        abort(new ContenderFailure("a client was interrupted", e));
+      } catch (RuntimeException e) {
+        abort(e);
       }
-      next();
+    }
+
+    private void callAndWait(long due) {
+      byte[] request = begin();
+      try {
+        onSuccess(due, read ? target.read(request).join() : target.writeAndWait(id, request));
+      } catch (CompletionException e) {
+        onFailure(e);
+        LockSupport.parkNanos(ERROR_BACKOFF_NANOS);
+      }
+    }
+
+    private void call(long due) {
+      try {
+        byte[] request = begin();
+        CompletableFuture<byte[]> response =
+            read ? target.read(request) : target.write(id, request);
+        var unused = response.whenComplete((result, failure) -> onComplete(due, result, failure));
+      } catch (RuntimeException e) {
+        abort(e);
+      }
+    }
+
+    /** Generates the next request and records its start. */
+    private byte[] begin() {
+      key = random.nextInt(options.keys());
+      read = options.readPercent() > 0 && random.nextInt(100) < options.readPercent();
+      byte[] request = read ? driver.query(id, key) : driver.command(id, key, ++number);
+      total++;
+      calls.begin(key, read, System.nanoTime());
+      return request;
+    }
+
+    private void onComplete(long due, byte[] result, @Nullable Throwable failure) {
+      try {
+        if (failure == null) {
+          onSuccess(due, result);
+          next();
+        } else {
+          onFailure(failure);
+          CompletableFuture.delayedExecutor(
+                  ERROR_BACKOFF_NANOS, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+              .execute(this::next);
+        }
+      } catch (RuntimeException e) {
+        abort(e);
+      }
+    }
+
+    private void abort(RuntimeException error) {
+      fatalError = error;
+      ended.countDown();
+    }
+
+    private void onSuccess(long due, byte[] result) {
+      long now = System.nanoTime();
+      calls.end(now, driver.onResult(key, read, result));
+      answered.increment();
+      recordResponse(now);
+      if (measuring) {
+        measured.increment();
+        clock.answered(now);
+        latencies.recordValue(Math.min(now - due, latencies.getHighestTrackableValue()));
+      }
+    }
+
+    private void onFailure(Throwable failure) {
+      Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+      boolean notApplied =
+          cause instanceof ConsensusException refusal
+              && refusal.outcome() == ConsensusException.Outcome.NOT_APPLIED;
+      calls.fail(System.nanoTime(), notApplied);
+      (notApplied ? refused : indeterminate).increment();
+      firstError.compareAndSet(
+          "", Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
   }
 }

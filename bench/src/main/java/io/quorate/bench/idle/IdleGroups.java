@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
-import io.quorate.bench.compare.Costs;
 import io.quorate.bench.compare.FreePorts;
+import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -38,13 +38,13 @@ import java.util.function.BooleanSupplier;
  * result is one line of JSON on standard output. Each group needs a few dozen open files.
  */
 public final class IdleGroups {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(180);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(180);
   private static final long QUIET_MILLIS = 1_000;
-  private static final int QUIET_LOOKS_MAX = 60;
+  private static final int QUIET_POLLS_MAX = 60;
   // Leave this much disk space for other programs.
   private static final long FREE_BYTES_MIN = 4L << 30;
   // Longer than the keep-alive time of idle threads.
-  private static final int SETTLED_LOOKS = 12;
+  private static final int SETTLED_POLLS = 12;
   private static final long IDLE_MILLIS =
       TimeUnit.SECONDS.toMillis(Integer.getInteger("quorate.idle.seconds", 10));
 
@@ -58,7 +58,7 @@ public final class IdleGroups {
     int status = 1;
     try {
       if (arguments.length < 4) {
-        System.err.println("needs: folder, backend, groups, replicas of each, settings key=value");
+        System.err.println("usage: IdleGroups DIRECTORY BACKEND GROUPS REPLICAS [KEY=VALUE...]");
         status = 2;
       } else {
         Map<String, String> settings = new TreeMap<>();
@@ -66,15 +66,15 @@ public final class IdleGroups {
           int equals = arguments[i].indexOf('=');
           settings.put(arguments[i].substring(0, equals), arguments[i].substring(equals + 1));
         }
-        IdleFigures figures =
+        IdleUsage metrics =
             measure(
                 Path.of(arguments[0]),
                 arguments[1],
                 Integer.parseInt(arguments[2]),
                 Integer.parseInt(arguments[3]),
                 settings);
-        System.out.println(new ObjectMapper().writeValueAsString(figures));
-        System.err.println(figures);
+        System.out.println(new ObjectMapper().writeValueAsString(metrics));
+        System.err.println(metrics);
         status = 0;
       }
     } catch (IOException | RuntimeException e) {
@@ -85,53 +85,53 @@ public final class IdleGroups {
     }
   }
 
-  private static IdleFigures measure(
-      Path folder, String backend, int count, int replicas, Map<String, String> settings)
+  private static IdleUsage measure(
+      Path directory, String backend, int count, int replicas, Map<String, String> settings)
       throws IOException {
     IdleGroups idle = new IdleGroups();
     final long begun = System.nanoTime();
-    Files.createDirectories(folder);
+    Files.createDirectories(directory);
     List<Integer> ports = FreePorts.of(replicas); // shared by all groups
     for (int group = 0; group < count; group++) {
-      idle.start(folder, backend, group, ports, settings);
+      idle.start(directory, backend, group, ports, settings);
     }
     idle.useAll();
     await("not all replicas have applied the command", idle::allApplied);
     final long startMillis = (System.nanoTime() - begun) / 1_000_000;
-    awaitQuiet(SETTLED_LOOKS);
-    final long before = OwnProcess.residentBytes();
+    awaitQuiet(SETTLED_POLLS);
+    final long before = ProcessStats.residentBytes();
     System.gc();
     awaitQuiet(1);
 
-    long cpu = Costs.processCpuNanos();
+    long cpu = ResourceUsage.processCpuNanos();
     long messages = idle.messagesSent();
     long from = System.nanoTime();
     pause(IDLE_MILLIS);
     double seconds = (System.nanoTime() - from) / 1e9;
-    cpu = Costs.processCpuNanos() - cpu;
+    cpu = ResourceUsage.processCpuNanos() - cpu;
     messages = idle.messagesSent() - messages;
     System.gc(); // collect the garbage from heartbeats
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    return new IdleFigures(
+    return new IdleUsage(
         backend,
         count,
         replicas,
-        mebibytes(OwnProcess.residentBytes()),
+        mebibytes(ProcessStats.residentBytes()),
         mebibytes(before),
-        mebibytes(OwnProcess.anonymousBytes()),
+        mebibytes(ProcessStats.anonymousBytes()),
         mebibytes(heap.getUsed()),
         mebibytes(heap.getCommitted()),
-        OwnProcess.threads(),
-        OwnProcess.openFiles(),
+        ProcessStats.threads(),
+        ProcessStats.openFiles(),
         cpu / seconds / 1e7,
         (long) (messages / seconds),
         startMillis);
   }
 
   private void start(
-      Path folder, String backend, int group, List<Integer> ports, Map<String, String> settings)
+      Path directory, String backend, int group, List<Integer> ports, Map<String, String> settings)
       throws IOException {
-    if (Files.getFileStore(folder).getUsableSpace() < FREE_BYTES_MIN) {
+    if (Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN) {
       throw new IllegalStateException("the disk is nearly full after " + group + " groups");
     }
     StringBuilder members = new StringBuilder();
@@ -140,14 +140,14 @@ public final class IdleGroups {
     }
     Path file =
         Files.writeString(
-            folder.resolve("group-" + group + ".conf"),
+            directory.resolve("group-" + group + ".conf"),
             """
             quorate {
               group = idle-%s, backend = %s, data-dir = "%s"
               members { %s }
             }
             """
-                .formatted(group, backend, folder.resolve("data"), members));
+                .formatted(group, backend, directory.resolve("data"), members));
     List<QuorateNode> nodes = new ArrayList<>();
     for (int i = 0; i < ports.size(); i++) {
       nodes.add(
@@ -160,15 +160,15 @@ public final class IdleGroups {
   /** Submits one command to each group and leaves the session open. */
   private void useAll() {
     for (List<QuorateNode> nodes : groups) {
-      await("a group has no leader", () -> nodes.stream().anyMatch(IdleGroups::leads));
-      QuorateNode leader = nodes.stream().filter(IdleGroups::leads).findFirst().orElseThrow();
+      await("a group has no leader", () -> nodes.stream().anyMatch(IdleGroups::isLeader));
+      QuorateNode leader = nodes.stream().filter(IdleGroups::isLeader).findFirst().orElseThrow();
       Session session = leader.log().openSession().join();
       session.submit(new byte[] {1}).join();
       sessions.add(session);
     }
   }
 
-  private static boolean leads(QuorateNode node) {
+  private static boolean isLeader(QuorateNode node) {
     return node.status().protocol().role() == Role.LEADER;
   }
 
@@ -195,26 +195,26 @@ public final class IdleGroups {
   }
 
   /** Waits until CPU usage and thread count have been stable for {@code looks} seconds. */
-  private static void awaitQuiet(int looks) {
+  private static void awaitQuiet(int polls) {
     long last = Long.MAX_VALUE;
     int threads = 0;
     int steadily = 0;
-    for (int i = 0; i < QUIET_LOOKS_MAX && steadily < looks; i++) {
-      long cpu = Costs.processCpuNanos();
+    for (int i = 0; i < QUIET_POLLS_MAX && steadily < polls; i++) {
+      long cpu = ResourceUsage.processCpuNanos();
       pause(QUIET_MILLIS);
-      cpu = Costs.processCpuNanos() - cpu;
+      cpu = ResourceUsage.processCpuNanos() - cpu;
       boolean steady = Math.abs(cpu - last) <= Math.max(cpu, last) / 5 || cpu < 20_000_000;
-      steadily = steady && threads == OwnProcess.threads() ? steadily + 1 : 0;
+      steadily = steady && threads == ProcessStats.threads() ? steadily + 1 : 0;
       last = cpu;
-      threads = OwnProcess.threads();
+      threads = ProcessStats.threads();
     }
   }
 
-  private static void await(String otherwise, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+  private static void await(String timeoutMessage, BooleanSupplier condition) {
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException(otherwise);
+        throw new IllegalStateException(timeoutMessage);
       }
       pause(5);
     }

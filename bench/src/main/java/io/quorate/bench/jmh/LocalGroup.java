@@ -84,7 +84,7 @@ final class LocalGroup implements RunningGroup {
     }
     client =
         LogClient.start(
-            new Doors(),
+            new LocalGateways(),
             clock,
             host,
             ClientOptions.DEFAULT.withCallbacks(callbacks),
@@ -151,7 +151,7 @@ final class LocalGroup implements RunningGroup {
     }
   }
 
-  private final class Doors implements GatewayDirectory {
+  private final class LocalGateways implements GatewayDirectory {
     @Override
     public List<NodeId> nodes() {
       return Backends.MEMBERS;

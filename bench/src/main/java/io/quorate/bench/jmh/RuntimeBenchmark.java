@@ -4,7 +4,7 @@ package io.quorate.bench.jmh;
 
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
-import io.quorate.bench.compare.Costs;
+import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.core.client.ClientOptions;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +101,7 @@ public class RuntimeBenchmark {
       appliedBefore = running.counted("commands_applied");
       batchesBefore = running.counted("batches_proposed");
       messagesBefore = running.counted("messages_sent");
-      cpuMicrosBefore = Costs.processCpuNanos() / 1000;
+      cpuMicrosBefore = ResourceUsage.processCpuNanos() / 1000;
     }
 
     /** Reports the increase during the iteration. */
@@ -111,7 +111,7 @@ public class RuntimeBenchmark {
       applied = running.counted("commands_applied") - appliedBefore;
       batches = running.counted("batches_proposed") - batchesBefore;
       messages = running.counted("messages_sent") - messagesBefore;
-      cpuMicros = Costs.processCpuNanos() / 1000 - cpuMicrosBefore;
+      cpuMicros = ResourceUsage.processCpuNanos() / 1000 - cpuMicrosBefore;
     }
   }
 

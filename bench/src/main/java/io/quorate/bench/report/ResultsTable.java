@@ -2,21 +2,19 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.Columns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Renders results for a terminal, with a column per contender and a row per metric. A sweep has a
  * row per point and shows only the three main metrics.
  */
 final class ResultsTable {
-  private static final List<String> OF_A_SWEEP = List.of("perSecond", "p50Millis", "p99Millis");
+  static final String SKIPPED = "not checked";
 
   private ResultsTable() {}
 
@@ -24,26 +22,52 @@ final class ResultsTable {
   record Line(String title, List<String> cells) {}
 
   /** Renders the table of a {@code results.json}; ends with a newline. */
-  static String of(String results) {
-    JsonNode root;
-    try {
-      root = Results.parse(results);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("the results are no JSON", e);
+  static String of(JsonNode root, boolean verbose) {
+    StringBuilder text = new StringBuilder();
+    if (root.has("sweep")) {
+      text.append(matrix(root));
+      if (verbose) {
+        root.at("/sweep/points")
+            .forEach(point -> text.append('\n').append(allMetrics(root, point.asText())));
+      }
+    } else {
+      text.append(verbose ? allMetrics(root, "") : mainMetrics(root));
     }
-    StringBuilder text = new StringBuilder(root.has("sweep") ? matrix(root) : columns(root));
-    Remarks.sentences(root).forEach(sentence -> text.append(sentence).append('\n'));
+    int rounds = root.at("/options/repeat").asInt();
+    if (rounds > 1) {
+      text.append("Means of ").append(rounds).append(" rounds ± 95% confidence interval.\n");
+    }
+    RunWarnings.sentences(root).forEach(sentence -> text.append(sentence).append('\n'));
     return text.toString();
   }
 
-  private static String columns(JsonNode root) {
+  private static String mainMetrics(JsonNode root) {
     JsonNode table = root.get("table");
     List<Line> lines = new ArrayList<>();
     lines.add(line("", table, row -> row.get("contender").textValue()));
+    for (Metric metric : Metric.summary(root)) {
+      lines.add(line(metric.title(), table, row -> cell(row, metric)));
+    }
+    lines.add(
+        line(
+            "history check",
+            table,
+            row -> row.at("/history/good").booleanValue() ? "passed" : "FAILED"));
+    return text(lines);
+  }
+
+  private static String allMetrics(JsonNode root, String point) {
+    List<JsonNode> table = RunAggregator.rowsAt(root, point);
+    List<Line> lines = new ArrayList<>();
+    lines.add(
+        line(
+            ReportFormat.atPoint(root, point).strip(),
+            table,
+            row -> row.get("contender").textValue()));
     lines.add(line("durability", table, row -> row.get("durability").textValue()));
-    for (Figure figure : Figure.ALL) {
-      if (anyHas(table, figure.key())) {
-        lines.add(line(figure.title(), table, row -> cell(row, figure)));
+    for (Metric metric : Metric.ALL) {
+      if (anyHas(table, metric.key())) {
+        lines.add(line(metric.title(), table, row -> cell(row, metric)));
       }
     }
     lines.addAll(checks(table));
@@ -61,42 +85,26 @@ final class ResultsTable {
   }
 
   private static String matrix(JsonNode root) {
-    JsonNode table = root.get("table");
-    List<String> contenders = new ArrayList<>();
-    table.forEach(row -> contenders.add(row.get("contender").textValue()));
-    List<String> distinct = contenders.stream().distinct().toList();
     List<Line> lines = new ArrayList<>();
-    lines.add(new Line(root.at("/sweep/option").textValue(), distinct));
-    for (JsonNode point : root.at("/sweep/points")) {
-      List<String> cells = new ArrayList<>();
-      for (String contender : distinct) {
-        cells.add(summary(Summary.find(table, point.textValue(), contender)));
+    lines.add(
+        new Line(
+            root.at("/sweep/option").textValue(),
+            RunAggregator.names(RunAggregator.rowsAt(root, root.at("/sweep/points/0").asText()))));
+    for (Metric metric : Metric.ofSweep(root)) {
+      for (JsonNode point : root.at("/sweep/points")) {
+        lines.add(
+            line(
+                point.asText() + ": " + metric.title(),
+                RunAggregator.rowsAt(root, point.asText()),
+                row ->
+                    cell(row, metric) + (row.at("/history/good").booleanValue() ? "" : " FAILED")));
       }
-      lines.add(new Line(point.textValue(), cells));
     }
-    return text(lines) + "Cells: commands/s, then latency p50 and p99; medians of all runs.\n";
-  }
-
-  private static String summary(@Nullable JsonNode row) {
-    if (row == null) {
-      return "-";
-    }
-    List<String> parts = new ArrayList<>();
-    for (String key : OF_A_SWEEP) {
-      Figure figure = Figure.of(key);
-      JsonNode of = row.get("figures").get(key);
-      parts.add(of == null ? "-" : Words.figure(of.get("median"), figure.unit()));
-    }
-    return parts.get(0)
-        + "/s  "
-        + parts.get(1)
-        + "  "
-        + parts.get(2)
-        + (row.at("/history/good").booleanValue() ? "" : "  WRONG");
+    return text(lines);
   }
 
   /** Returns true if any row has the given metric. */
-  static boolean anyHas(JsonNode table, String key) {
+  static boolean anyHas(Iterable<JsonNode> table, String key) {
     for (JsonNode row : table) {
       if (row.get("figures").has(key)) {
         return true;
@@ -105,17 +113,25 @@ final class ResultsTable {
     return false;
   }
 
-  /** Formats a metric's median and range, or a dash if it does not apply. */
-  static String cell(JsonNode row, Figure figure) {
-    JsonNode of = row.get("figures").get(figure.key());
-    return of == null ? "-" : Findings.range(of, figure.unit());
+  /** Formats a metric's mean and error, or a dash if it does not apply. */
+  static String cell(JsonNode row, Metric metric) {
+    JsonNode of = row.get("figures").get(metric.key());
+    return of == null
+        ? "-"
+        : (ReportFormat.withUnit(of.get("mean"), metric.unit()) + " " + ReportFormat.error(of))
+            .strip();
   }
 
   private static String count(JsonNode row, String field) {
-    return Words.number(row.get("history").get(field).longValue());
+    return isSkipped(row, field)
+        ? SKIPPED
+        : ReportFormat.number(row.get("history").get(field).longValue());
   }
 
   private static String yes(JsonNode row, String field) {
+    if (isSkipped(row, field)) {
+      return SKIPPED;
+    }
     return row.get("history").get(field).booleanValue() ? "yes" : "NO";
   }
 
@@ -134,5 +150,9 @@ final class ResultsTable {
     List<String> table = Columns.align(rows);
     table.add(1, "-".repeat(table.getFirst().length()));
     return String.join("\n", table) + "\n";
+  }
+
+  private static boolean isSkipped(JsonNode row, String field) {
+    return row.at("/history/skipped").valueStream().anyMatch(name -> name.asText().equals(field));
   }
 }

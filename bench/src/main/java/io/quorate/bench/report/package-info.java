@@ -5,8 +5,9 @@
  * changes since a baseline.
  *
  * <p>All outputs are derived from the JSON, so they cannot disagree. Starting points: {@link
- * io.quorate.bench.report.Results} builds the JSON, {@link io.quorate.bench.report.Figure} defines
- * the metrics, and {@link io.quorate.bench.report.Outcome} is the entry point for callers.
+ * io.quorate.bench.report.ResultsJson} builds the JSON, {@link io.quorate.bench.report.Metric}
+ * defines the metrics, and {@link io.quorate.bench.report.ComparisonReport} is the entry point for
+ * callers.
  */
 @NullMarked
 package io.quorate.bench.report;

@@ -1,4 +1,4 @@
-// Draws the plots of this page from the results that it carries. Nothing is fetched.
+// Draws the plots from the results embedded in the page, without network access.
 "use strict";
 (() => {
   const results = JSON.parse(document.getElementById("results").textContent);
@@ -39,7 +39,7 @@
     };
   }
 
-  // Ticks at 1, 2 and 5 of each power of ten, written out, and lines at these only.
+  // A logarithmic axis with labels and grid lines at 1, 2 and 5 times each power of ten.
   function logAxis(title) {
     return axis(title, {
       type: "logarithmic",
@@ -84,7 +84,7 @@
                 usePointStyle: true,
                 pointStyle: "line",
                 pointStyleWidth: 36,
-                // The legend of a line shows how it is drawn; by default it would show its points.
+                // Show the line style in the legend, instead of the default point style.
                 generateLabels: (chart) =>
                   Chart.defaults.plugins.legend.labels.generateLabels(chart).map((label) => ({
                     ...label,
@@ -101,8 +101,8 @@
     );
   }
 
-  // The same figures as a table, for those who cannot see the plot, or want to copy them.
-  function alternative(id, head, rows) {
+  // Renders the data of a plot as a table, for screen readers and for copying.
+  function dataTable(id, head, rows) {
     const place = document.getElementById(id + "-figures");
     if (!place) return;
     const table = document.createElement("table");
@@ -124,7 +124,7 @@
   const shown = (point) =>
     results.table.filter((row) => row.point === point).map((row) => results.runs[row.shown]);
 
-  // A line at the moment of each fault, in the colour of the contender that it struck.
+  // A Chart.js plugin that draws a vertical line at the time of each fault.
   function faults(runs) {
     return {
       id: "faults",
@@ -132,21 +132,21 @@
         const { ctx, chartArea: area, scales } = chart;
         ctx.save();
         ctx.font = "12px system-ui, sans-serif";
-        const struck = runs
+        const marks = runs
           .filter((run) => run.timeline.faultMillis !== undefined)
           .filter((run) => chart.isDatasetVisible(chart.data.datasets.findIndex((each) => each.label === run.contender)))
           .map((run) => scales.x.getPixelForValue(run.timeline.faultMillis / 1000));
         ctx.strokeStyle = css("--bad");
         ctx.setLineDash([3, 3]);
-        struck.forEach((x) => {
+        marks.forEach((x) => {
           ctx.beginPath();
           ctx.moveTo(x, area.top);
           ctx.lineTo(x, area.bottom);
           ctx.stroke();
         });
-        if (struck.length > 0) {
+        if (marks.length > 0) {
           const text = "fault";
-          const right = Math.min(...struck) - 5;
+          const right = Math.min(...marks) - 5;
           const width = ctx.measureText(text).width;
           ctx.fillStyle = css("--ground");
           ctx.globalAlpha = 0.85;
@@ -176,7 +176,7 @@
         ),
       ),
       {
-        x: axis("seconds since measuring began", {
+        x: axis("seconds", {
           min: 0,
           max: Math.ceil(
             Math.max(...runs.map((run) => (run.timeline.answers.length * run.timeline.intervalMillis) / 1000)) - 0.25,
@@ -202,15 +202,15 @@
           const each = 1000 / run.timeline.intervalMillis;
           const part = run.timeline.answers.slice(Math.round(s * each), Math.round((s + 1) * each));
           const fault = run.timeline.faultMillis;
-          const struck = fault >= s * 1000 && fault < (s + 1) * 1000 ? " (fault)" : "";
-          return part.length ? number.format(part.reduce((a, b) => a + b, 0)) + struck : "–";
+          const marks = fault >= s * 1000 && fault < (s + 1) * 1000 ? " (fault)" : "";
+          return part.length ? number.format(part.reduce((a, b) => a + b, 0)) + marks : "–";
         }),
       ]);
     }
-    alternative("timeline", ["answers in", ...runs.map((run) => run.contender)], rows);
+    dataTable("timeline", ["interval", ...runs.map((run) => run.contender)], rows);
   }
 
-  // Percentiles by the number of nines, so that the tail has room.
+  // Scales percentiles by their number of nines, which spreads out the tail.
   const nines = (percentile) => Math.log10(100 / (100 - percentile));
 
   function latencies(point) {
@@ -238,11 +238,11 @@
       },
     );
     const percentiles = [...new Set(runs.flatMap((run) => run.latencyCurve.map((each) => each[0])))].sort((a, b) => a - b);
-    alternative(
+    dataTable(
       "latencies",
       ["percentile", ...runs.map((run) => run.contender + ", ms")],
       percentiles.map((percentile) => [
-        percentile === 100 ? "longest" : String(percentile),
+        percentile === 100 ? "max" : String(percentile),
         ...runs.map((run) => {
           const found = run.latencyCurve.find((each) => each[0] === percentile);
           return found ? number.format(found[1]) : "–";
@@ -251,12 +251,14 @@
     );
   }
 
-  // A figure of each point against the load that the point reached.
+  const steady = (row, key) => (row.figures[key + "BeforeFault"] ?? row.figures[key]).mean;
+
+  // Plots a metric against the throughput at each sweep point.
   function againstLoad(id, key, title, unit) {
     const points = (contender) =>
       results.table
         .filter((row) => row.contender === contender && row.figures[key])
-        .map((row) => ({ x: row.figures.perSecond.median, y: row.figures[key].median, point: row.point }));
+        .map((row) => ({ x: steady(row, "perSecond"), y: steady(row, key), point: row.point }));
     const drawn = contenders.filter((contender) => points(contender).length > 0);
     draw(
       id,
@@ -269,7 +271,7 @@
           `${item.dataset.label}: ${unit(item.parsed.y)} at ${number.format(item.parsed.x)}/s`,
       },
     );
-    alternative(
+    dataTable(
       id,
       [results.sweep.option, ...drawn.flatMap((contender) => [contender + ", commands/s", contender + ", " + title])],
       results.sweep.points.map((point) => [
@@ -297,14 +299,14 @@
         ),
         label: name(line),
       })),
-      { x: logAxis("commands/s, around the clock"), y: logAxis("dollars a month") },
+      { x: logAxis("sustained commands/s"), y: logAxis("dollars per month") },
       [],
       {
         title: (items) => number.format(items[0].parsed.x) + " commands/s",
-        label: (item) => `${item.dataset.label}: ${dollars(item.parsed.y)} a month`,
+        label: (item) => `${item.dataset.label}: ${dollars(item.parsed.y)} per month`,
       },
     );
-    alternative(
+    dataTable(
       "months",
       ["commands/s", ...lines.map(name)],
       results.costs.perSecond.map((load, i) => [

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What is kept of a long run: every call on some of the keys, and the number of all writes. */
 final class CallLogTest {
   private final CallLog calls = new CallLog(8, 100);
 
@@ -16,7 +15,7 @@ final class CallLogTest {
   }
 
   @Test
-  void callsOfAShortRunAreAllKept() {
+  void retainsAllCallsOfShortRun() {
     for (int i = 0; i < 100; i++) {
       answered(i % 8, false, i);
     }
@@ -25,7 +24,7 @@ final class CallLogTest {
   }
 
   @Test
-  void ofALongRunAllCallsOnTheLowerKeysAreKeptInOrder() {
+  void retainsLowerKeysOfLongRunInOrder() {
     for (int i = 0; i < 320; i++) {
       answered(i % 8, i % 3 == 0, i);
     }
@@ -34,16 +33,16 @@ final class CallLogTest {
     for (int call = 0; call < calls.size(); call++) {
       long begun = call / 2 * 8 + call % 2;
       assertThat(calls.key(call)).isEqualTo(call % 2);
-      assertThat(calls.begunNanos(call)).isEqualTo(begun);
-      assertThat(calls.endedNanos(call)).isEqualTo(begun + 1);
+      assertThat(calls.startNanos(call)).isEqualTo(begun);
+      assertThat(calls.endNanos(call)).isEqualTo(begun + 1);
       assertThat(calls.value(call)).isEqualTo(begun);
       assertThat(calls.isRead(call)).isEqualTo(begun % 3 == 0);
-      assertThat(calls.how(call)).isEqualTo(CallLog.End.ANSWERED);
+      assertThat(calls.outcome(call)).isEqualTo(CallLog.CallOutcome.ANSWERED);
     }
   }
 
   @Test
-  void writesAreCountedWhetherTheyAreKeptOrNot() {
+  void countsDiscardedWrites() {
     for (int i = 0; i < 10_000; i++) {
       answered(i % 8, i % 2 == 0, i);
     }
@@ -53,14 +52,14 @@ final class CallLogTest {
     calls.fail(10_003, false);
     calls.begin(7, true, 10_004);
     calls.fail(10_005, true);
-    calls.begin(7, false, 10_006); // open to the end
+    calls.begin(7, false, 10_006); // never completes
 
     assertThat(calls.writesAcknowledged()).isEqualTo(5_000);
     assertThat(calls.writesPossible()).isEqualTo(5_002);
   }
 
   @Test
-  void aSingleKeyIsNeverLetGo() {
+  void alwaysRetainsOneKey() {
     for (int i = 0; i < 1_000; i++) {
       answered(0, false, i);
     }
@@ -69,7 +68,7 @@ final class CallLogTest {
   }
 
   @Test
-  void aCallThatWasNotKeptDoesNotTouchTheLastOneThatWas() {
+  void discardedCallDoesNotChangeRetainedCall() {
     for (int i = 0; i < 101; i++) {
       answered(i % 8, false, i);
     }
@@ -80,9 +79,9 @@ final class CallLogTest {
     calls.fail(503, false);
 
     assertThat(calls.size()).isEqualTo(last + 1);
-    assertThat(calls.begunNanos(last)).isEqualTo(500);
-    assertThat(calls.endedNanos(last)).isEqualTo(501);
+    assertThat(calls.startNanos(last)).isEqualTo(500);
+    assertThat(calls.endNanos(last)).isEqualTo(501);
     assertThat(calls.value(last)).isEqualTo(42);
-    assertThat(calls.how(last)).isEqualTo(CallLog.End.ANSWERED);
+    assertThat(calls.outcome(last)).isEqualTo(CallLog.CallOutcome.ANSWERED);
   }
 }

@@ -6,102 +6,110 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.Conditions.Durability;
-import io.quorate.bench.compare.Conditions.Layout;
+import io.quorate.bench.compare.RunMode.Durability;
+import io.quorate.bench.compare.RunMode.Layout;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be run is refused in one sentence that names what would be right. */
 final class CompareOptionsTest {
-  private static CompareOptions options(
-      List<String> contenders, Fault fault, Conditions conditions) {
-    return Asked.of(contenders.toArray(String[]::new)).fault(fault).under(conditions).options();
+  private static CompareOptions options(List<String> contenders, Fault fault, RunMode mode) {
+    return OptionsBuilder.of(contenders.toArray(String[]::new)).fault(fault).mode(mode).options();
   }
 
   private static void assertRefused(
-      List<String> contenders, Fault fault, Conditions conditions, String... words) {
-    assertThatThrownBy(() -> options(contenders, fault, conditions))
+      List<String> contenders, Fault fault, RunMode mode, String... words) {
+    assertThatThrownBy(() -> options(contenders, fault, mode))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(words);
   }
 
   @Test
-  void aReplicaCanBePausedInAProcessOfItsOwnOnly() {
+  void pauseRequiresProcessLayout() {
     assertRefused(
-        List.of("raft"),
-        Fault.PAUSE_LEADER,
-        Conditions.DEFAULT,
-        "pause-leader",
-        "--layout process");
+        List.of("raft"), Fault.PAUSE_LEADER, RunMode.DEFAULT, "pause-leader", "--layout process");
     assertThat(
             options(
                     List.of("raft"),
                     Fault.PAUSE_LEADER,
-                    new Conditions(Layout.PROCESS, Durability.FSYNC, "local"))
+                    new RunMode(Layout.PROCESS, Durability.FSYNC, "local"))
                 .fault())
         .isEqualTo(Fault.PAUSE_LEADER);
   }
 
   @Test
-  void noProxyFitsBetweenPeers() {
+  void rejectsPartitionOfOtherLibraries() {
     assertRefused(
         List.of("raft", "jraft"),
         Fault.PARTITION_LEADER,
-        Conditions.DEFAULT,
+        RunMode.DEFAULT,
         "partition-leader",
         "jraft",
         "network namespaces");
   }
 
   @Test
-  void onlyADiskOfOursStalls() {
+  void diskStallRequiresQuorateDiskBackend() {
     assertRefused(
         List.of("raft", "aeron"),
         Fault.STALL_DISK,
-        Conditions.DEFAULT,
-        "stall-disk cannot be done to aeron",
-        "open their files themselves");
+        RunMode.DEFAULT,
+        "stall-disk is not supported for aeron",
+        "cannot be intercepted");
     assertRefused(
         List.of("vsr", "s3"),
         Fault.STALL_DISK,
-        Conditions.DEFAULT,
+        RunMode.DEFAULT,
         "stall-disk",
         "--backends raft,vsr");
   }
 
   @Test
-  void onlyAnObjectStoreOfOursAnswers503() {
-    assertRefused(
-        List.of("raft", "s3"), Fault.S3_503, Conditions.DEFAULT, "s3-503", "--backends s3");
+  void throttlingRequiresEmbeddedStore() {
+    assertRefused(List.of("raft", "s3"), Fault.S3_503, RunMode.DEFAULT, "s3-503", "--backends s3");
   }
 
   @Test
-  void peersReadLinearizablyOnly() {
+  void otherLibrariesRequireLinearizableReads() {
     assertRefused(
         List.of("ratis"),
         Fault.NONE,
-        new Conditions(Layout.LOCAL, Durability.FSYNC, "bounded:10"),
+        new RunMode(Layout.LOCAL, Durability.FSYNC, "bounded:10"),
         "--consistency",
         "ratis");
   }
 
   @Test
-  void theStoreDecidesOnItsDurability() {
+  void rejectsOsDurabilityForS3() {
     assertRefused(
         List.of("s3"),
         Fault.NONE,
-        new Conditions(Layout.LOCAL, Durability.OS, "linearizable"),
+        new RunMode(Layout.LOCAL, Durability.OS, "linearizable"),
         "--durability os",
         "s3");
   }
 
   @Test
-  void aFreshnessThatIsNoneIsRefused() {
-    assertThatThrownBy(() -> new Conditions(Layout.LOCAL, Durability.FSYNC, "bounded:soon"))
+  void validatesReadConsistency() {
+    assertThatThrownBy(() -> new RunMode(Layout.LOCAL, Durability.FSYNC, "bounded:soon"))
         .hasMessageContainingAll("--consistency", "bounded:100", "bounded:soon");
-    assertThat(new Conditions(Layout.LOCAL, Durability.FSYNC, "lease").readsAreLinearizable())
+    assertThat(new RunMode(Layout.LOCAL, Durability.FSYNC, "lease").readsAreLinearizable())
         .isTrue();
-    assertThat(new Conditions(Layout.LOCAL, Durability.FSYNC, "local").readsAreLinearizable())
+    assertThat(new RunMode(Layout.LOCAL, Durability.FSYNC, "local").readsAreLinearizable())
         .isFalse();
+  }
+
+  @Test
+  void automaticWarmUpRoundRunsAtFullSpeed() {
+    OptionsBuilder builder =
+        OptionsBuilder.of("raft").ratePerSecond(10).roundTrip(Duration.ofMillis(60));
+    assertThat(builder.options().hasWarmUpRound()).isFalse();
+
+    CompareOptions automatic = builder.autoWarmup().options();
+    assertThat(automatic.hasWarmUpRound()).isTrue();
+    assertThat(automatic.forWarmUpRound().ratePerSecond()).isZero();
+    assertThat(automatic.forWarmUpRound().deployment().roundTrip())
+        .isPositive()
+        .isLessThan(Duration.ofMillis(1));
   }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.Conditions.Durability;
-import io.quorate.bench.compare.Conditions.Layout;
+import io.quorate.bench.compare.RunMode.Durability;
+import io.quorate.bench.compare.RunMode.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,19 +22,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real contenders, in short runs. */
+/** Runs short comparisons with real replicas. */
 final class ContendersTest {
-  private static final Conditions PROCESSES =
-      new Conditions(Layout.PROCESS, Durability.FSYNC, "linearizable");
+  private static final RunMode PROCESSES =
+      new RunMode(Layout.PROCESS, Durability.FSYNC, "linearizable");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private GroupSetup setup(String contender, TreeMap<String, String> settings) {
     List<Integer> ports = List.of(1, 2, 3);
     return new GroupSetup(
         contender,
         "compare",
-        folder.toString(),
+        directory.toString(),
         ports,
         Collections.nCopies(3, List.of(4, 5, 6, 7)),
         Collections.nCopies(3, ports),
@@ -42,22 +42,23 @@ final class ContendersTest {
         4,
         null,
         PROCESSES,
-        settings);
+        settings,
+        null);
   }
 
-  private static Measured run(String contender, Fault fault, Conditions conditions)
+  private static RunResult run(String contender, Fault fault, RunMode mode)
       throws InterruptedException {
     return run(
-        Asked.of(contender)
+        OptionsBuilder.of(contender)
             .readPercent(25)
             .fault(fault)
             .report(Path.of("target", "compare-report"))
-            .under(conditions)
+            .mode(mode)
             .options());
   }
 
-  private static Measured run(CompareOptions options) throws InterruptedException {
-    Measured measured = new Comparison(options, new PlantedFaultTest.Silence()).run().get(0);
+  private static RunResult run(CompareOptions options) throws InterruptedException {
+    RunResult measured = new Comparison(options, new ComparisonTest.SilentProgress()).run().get(0);
     assertThat(measured.verdict().problems()).isEmpty();
     assertThat(measured.verdict().good()).isTrue();
     assertThat(measured.calls().answered()).isPositive();
@@ -65,31 +66,31 @@ final class ContendersTest {
   }
 
   @Test
-  void aPeerIsLoadedApartAndNamesItsVersion() {
+  void loadsLibraryInIsolationAndReportsVersion() {
     Contender jraft = Contenders.named("jraft");
 
     assertThat(jraft.describe(setup("jraft", new TreeMap<>())).settings())
-        .contains("SOFAJRaft 1.", "election timeout 1000 ms");
+        .contains("SOFAJRaft 1.4.", "election timeout 1000 ms");
     assertThat(Thread.currentThread().getContextClassLoader())
         .isEqualTo(ContendersTest.class.getClassLoader());
   }
 
   @Test
-  void oursTellEverySettingButWhereTheyRun() {
+  void effectiveSettingsOmitPerRunValues() {
     TreeMap<String, String> settings = new TreeMap<>();
     settings.put("quorate.raft.heartbeat-interval", "40 ms");
 
-    assertThat(Contenders.named("raft").describe(setup("raft", settings)).everySetting())
+    assertThat(Contenders.named("raft").describe(setup("raft", settings)).effectiveSettings())
         .containsEntry("quorate.raft.heartbeat-interval", "40 ms")
         .containsEntry("quorate.raft.election-timeout", "150 ms .. 300 ms")
         .containsEntry("quorate.disk.durability", "fsync")
         .doesNotContainKeys("quorate.data-dir", "quorate.group", "quorate.members.n1");
-    assertThat(Contenders.named("jraft").describe(setup("jraft", settings)).everySetting())
+    assertThat(Contenders.named("jraft").describe(setup("jraft", settings)).effectiveSettings())
         .isEmpty();
   }
 
   @Test
-  void aPeerThatDoesNotSyncByDefaultSaysHowItWasMadeTo() {
+  void aeronReportsItsSyncLevel() {
     Contender aeron = Contenders.named("aeron");
 
     assertThat(aeron.describe(setup("aeron", new TreeMap<>())).durability())
@@ -101,8 +102,8 @@ final class ContendersTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"ratis", "jraft", "aeron"})
-  void aPeerLosesItsLeaderAndNothingElse(String peer) throws InterruptedException {
-    Measured measured = run(peer, Fault.KILL_LEADER, Conditions.DEFAULT);
+  void otherLibrarySurvivesLeaderKill(String peer) throws InterruptedException {
+    RunResult measured = run(peer, Fault.KILL_LEADER, RunMode.DEFAULT);
 
     assertThat(measured.calls().gapNanos()).isPositive();
     assertThat(measured.description().settings()).contains("(its default)");
@@ -110,8 +111,8 @@ final class ContendersTest {
 
   @Tag("slow")
   @Test
-  void replicasInProcessesOfTheirOwnLoseTheirLeaderAndNothingElse() throws InterruptedException {
-    Measured measured = run("raft", Fault.KILL_LEADER, PROCESSES);
+  void processLayoutSurvivesLeaderKill() throws InterruptedException {
+    RunResult measured = run("raft", Fault.KILL_LEADER, PROCESSES);
 
     assertThat(measured.fault()).startsWith("SIGKILL to the leader n");
     assertThat(measured.costs().cpuNanos()).isPositive();
@@ -122,28 +123,28 @@ final class ContendersTest {
 
   @Tag("slow")
   @Test
-  void aPausedLeaderDoesNoHarm() throws InterruptedException {
-    Measured measured = run("vsr", Fault.PAUSE_LEADER, PROCESSES);
+  void survivesPausedLeader() throws InterruptedException {
+    RunResult measured = run("vsr", Fault.PAUSE_LEADER, PROCESSES);
 
     assertThat(measured.fault()).startsWith("paused the leader n");
   }
 
-  /** The disk hangs for longer than the leader waits for it, which makes it hand over. */
+  /** The stall outlasts the disk stall timeout, so the leader transfers leadership. */
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"raft, LOCAL", "vsr, LOCAL", "raft, PROCESS"})
-  void aLeaderWhoseDiskHangsHandsOver(String backend, Layout layout) throws InterruptedException {
+  void stalledLeaderTransfersLeadership(String backend, Layout layout) throws InterruptedException {
     Duration stall = Duration.ofSeconds(2);
-    Duration patience = stall.dividedBy(4);
-    Measured measured =
+    Duration stallTimeout = stall.dividedBy(4);
+    RunResult measured =
         run(
-            Asked.of(backend)
-                .lasting(Duration.ofMillis(500), stall.multipliedBy(2))
+            OptionsBuilder.of(backend)
+                .timing(Duration.ofMillis(500), stall.multipliedBy(2))
                 .readPercent(25)
                 .fault(Fault.STALL_DISK)
-                .set("quorate." + backend + ".disk-stall-timeout", patience.toMillis() + " ms")
+                .set("quorate." + backend + ".disk-stall-timeout", stallTimeout.toMillis() + " ms")
                 .report(Path.of("target", "compare-report"))
-                .under(new Conditions(layout, Durability.FSYNC, "linearizable"))
+                .mode(new RunMode(layout, Durability.FSYNC, "linearizable"))
                 .options());
 
     assertThat(measured.fault()).startsWith("stalled the disk of the leader n");
@@ -154,22 +155,22 @@ final class ContendersTest {
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"LOCAL", "PROCESS"})
-  void aLeaderThatIsCutOffDoesNoHarm(Layout layout) throws InterruptedException {
-    Conditions conditions = new Conditions(layout, Durability.FSYNC, "linearizable");
-    Measured measured = run("raft", Fault.PARTITION_LEADER, conditions);
+  void survivesPartitionedLeader(Layout layout) throws InterruptedException {
+    RunMode mode = new RunMode(layout, Durability.FSYNC, "linearizable");
+    RunResult measured = run("raft", Fault.PARTITION_LEADER, mode);
 
     assertThat(measured.fault()).startsWith("cut off the leader n");
   }
 
-  /** Replicas of S3 learn addresses from the bucket; these must not lead past the cut. */
+  /** S3 replicas discover addresses in the bucket, which must not let them bypass the partition. */
   @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
-  void aLeaderThatIsCutOffIsReplaced(String backend) throws InterruptedException {
-    Measured measured =
+  void replacesPartitionedLeader(String backend) throws InterruptedException {
+    RunResult measured =
         run(
-            Asked.of(backend)
-                .lasting(Duration.ofMillis(500), Duration.ofSeconds(backend.equals("s3") ? 10 : 6))
+            OptionsBuilder.of(backend)
+                .timing(Duration.ofMillis(500), Duration.ofSeconds(backend.equals("s3") ? 10 : 6))
                 .ratePerSecond(100)
                 .fault(Fault.PARTITION_LEADER)
                 .report(Path.of("target", "compare-report"))
@@ -180,18 +181,18 @@ final class ContendersTest {
 
   @Tag("slow")
   @Test
-  void aThrottlingStoreLosesNothing() throws InterruptedException {
-    Measured measured = run("s3", Fault.S3_503, Conditions.DEFAULT);
+  void survivesStoreThrottling() throws InterruptedException {
+    RunResult measured = run("s3", Fault.S3_503, RunMode.DEFAULT);
 
     assertThat(measured.calls().gapNanos()).isPositive();
   }
 
   @Tag("slow")
   @Test
-  void aReplicaThatEndsByItselfFailsTheRunWithItsLastWords() throws IOException {
+  void unexpectedExitReportsLastOutput() throws IOException {
     TreeMap<String, String> settings = new TreeMap<>();
     settings.put("quorate.no-such-key", "1");
-    Path logs = Files.createDirectory(folder.resolve("logs"));
+    Path logs = Files.createDirectory(directory.resolve("logs"));
     ProcessReplica replica = ProcessReplica.start(setup("raft", settings), 1, logs);
 
     assertThatThrownBy(
@@ -201,19 +202,19 @@ final class ContendersTest {
               }
             })
         .isInstanceOf(ContenderFailure.class)
-        .hasMessageContainingAll("raft n1 ended by itself", "quorate.no-such-key");
+        .hasMessageContainingAll("raft n1 exited unexpectedly", "quorate.no-such-key");
   }
 
-  /** The first writes to the standard output all the time, the second to the error stream. */
+  /** The first flag logs to standard output, and the second to standard error. */
   @Test
-  void whatTheJvmOfAReplicaSaysGoesToItsLog() throws IOException {
+  void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
     List<Integer> ports = FreePorts.of(1);
     GroupSetup setup =
         new GroupSetup(
             "raft",
             "compare",
-            folder.toString(),
+            directory.toString(),
             ports,
             List.of(List.of()),
             List.of(ports),
@@ -221,15 +222,36 @@ final class ContendersTest {
             4,
             null,
             PROCESSES,
-            new TreeMap<>());
-    ProcessReplica replica = ProcessReplica.start(setup, 1, folder, flags);
+            new TreeMap<>(),
+            null);
+    ProcessReplica replica = ProcessReplica.start(setup, 1, directory, flags);
     try {
       replica.awaitStart();
-      assertThat(replica.diary()).isNotEmpty();
+      assertThat(replica.clientStats()).isNotEmpty();
     } finally {
       replica.abort().join();
     }
 
-    assertThat(folder.resolve("raft-n1.log")).content().contains("java.lang.Object", "[gc] Using");
+    assertThat(directory.resolve("raft-n1.log"))
+        .content()
+        .contains("java.lang.Object", "[gc] Using");
+  }
+
+  /** A slow machine only adds latency, so the lower bound always holds. */
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void everyWriteTakesAtLeastOneRoundTrip(String backend) throws InterruptedException {
+    Duration roundTrip = Duration.ofMillis(20);
+    try (ContenderGroup group =
+        Contenders.start(backend, OptionsBuilder.of(backend).roundTrip(roundTrip).options())) {
+      group.awaitLeader();
+      group.target().open(1);
+      for (int number = 1; number <= 20; number++) {
+        long start = System.nanoTime();
+        group.target().writeAndWait(0, CounterMachine.command(0, 0, number, 16));
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(roundTrip);
+      }
+    }
   }
 }

@@ -13,12 +13,12 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class CounterMachineTest {
-  private static final ApplyContext ANYWHERE = new TestContext();
+  private static final ApplyContext CONTEXT = new TestContext();
 
   private final CounterMachine machine = new CounterMachine(2, 2);
 
   @Test
-  void aCommandThatTakesEffectLateIsNoDuplicate() {
+  void lateCommandIsNotDuplicate() {
     apply(1);
     apply(3);
     apply(2);
@@ -26,7 +26,7 @@ class CounterMachineTest {
   }
 
   @Test
-  void aCommandThatTakesEffectTwiceIsADuplicate() {
+  void detectsDuplicateCommand() {
     apply(1);
     apply(3);
     apply(3);
@@ -36,7 +36,7 @@ class CounterMachineTest {
   }
 
   @Test
-  void whatIsTooOldToBeRememberedCountsAsADuplicate() {
+  void commandOlderThanWindowIsDuplicate() {
     apply(1);
     apply(100);
     apply(36);
@@ -46,24 +46,24 @@ class CounterMachineTest {
   }
 
   @Test
-  void aSnapshotKeepsTheMemory() throws IOException {
+  void snapshotPreservesWindow() throws IOException {
     apply(1);
     apply(3);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     machine.capture().writeTo(out);
     CounterMachine restored = new CounterMachine(2, 2);
     restored.restore(new ByteArrayInputStream(out.toByteArray()), 1);
-    restored.apply(CounterMachine.command(1, 0, 2, 16), ANYWHERE);
+    restored.apply(CounterMachine.command(1, 0, 2, 16), CONTEXT);
     assertThat(duplicates(restored)).isZero();
-    restored.apply(CounterMachine.command(1, 0, 3, 16), ANYWHERE);
+    restored.apply(CounterMachine.command(1, 0, 3, 16), CONTEXT);
     assertThat(duplicates(restored)).isEqualTo(1);
   }
 
   private void apply(long number) {
-    machine.apply(CounterMachine.command(1, 0, number, 16), ANYWHERE);
+    machine.apply(CounterMachine.command(1, 0, number, 16), CONTEXT);
   }
 
   private static long duplicates(CounterMachine of) {
-    return Bytes.getLong(of.query(CounterMachine.diary()), 24 + 16);
+    return Bytes.getLong(of.query(CounterMachine.clientStats()), 24 + 16);
   }
 }

@@ -12,12 +12,11 @@ import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Ports that replicas can have, and that nobody else gets meanwhile. */
 final class FreePortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
-  void theyAreDifferentAndNoneIsOneThatTheSystemGivesToAnybody() throws IOException {
+  void portsAreDistinctAndNotEphemeral() throws IOException {
     List<Integer> ports = FreePorts.of(50);
 
     assertThat(ports).hasSize(50).doesNotHaveDuplicates();
@@ -27,7 +26,7 @@ final class FreePortsTest {
   }
 
   @Test
-  void whatSomebodyHasForTcpOrUdpIsNotAmongThem() throws IOException {
+  void skipsPortsInUse() throws IOException {
     int taken = FreePorts.of(1).get(0);
     try (ServerSocket tcp = new ServerSocket(taken, 1, LOOPBACK)) {
       assertThat(FreePorts.from(taken, 2)).doesNotContain(tcp.getLocalPort());
@@ -39,14 +38,14 @@ final class FreePortsTest {
   }
 
   @Test
-  void behindTheHighestComesTheLowest() {
+  void searchWrapsAround() {
     assertThat(FreePorts.from(31_999, 3)).anyMatch(port -> port < 11_000);
   }
 
   @Test
-  void moreThanThereAreIsRefused() {
+  void failsIfTooFewPortsAreFree() {
     assertThatThrownBy(() -> FreePorts.of(30_000))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageStartingWith("of the ports 10000 to 31999 fewer than 30000 are free");
+        .hasMessageStartingWith("fewer than 30000 ports are free between 10000 and 31999");
   }
 }

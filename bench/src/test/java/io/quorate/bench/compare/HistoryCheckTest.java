@@ -6,17 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.core.log.Bytes;
+import io.quorate.samples.kv.KvResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A run in which something went wrong is found out, whatever it was; one without fault is not. */
 final class HistoryCheckTest {
   private static final int KEYS = 3;
   private static final int CLIENTS = 2;
   private static final CompareOptions OPTIONS =
-      Asked.of("raft").clients(CLIENTS).payloadBytes(16).readPercent(50).keys(KEYS).options();
+      OptionsBuilder.of("raft")
+          .clients(CLIENTS)
+          .payloadBytes(16)
+          .readPercent(50)
+          .keys(KEYS)
+          .options();
 
   private final CounterMachine machine = new CounterMachine(KEYS, CLIENTS);
   private final List<Workload.Client> clients = new ArrayList<>();
@@ -24,7 +31,7 @@ final class HistoryCheckTest {
   private long nanos;
 
   HistoryCheckTest() {
-    Workload workload = new Workload(OPTIONS, null);
+    Workload workload = new Workload(OPTIONS, null, null);
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(workload.new Client(i, new SplittableRandom(i)));
     }
@@ -63,11 +70,11 @@ final class HistoryCheckTest {
 
   private HistoryVerdict verdict(boolean statesAgree) {
     return HistoryCheck.verdict(
-        OPTIONS, clients, machine.query(CounterMachine.diary()), statesAgree);
+        OPTIONS, clients, machine.query(CounterMachine.clientStats()), statesAgree);
   }
 
   @Test
-  void aRunWithoutFaultIsGood() {
+  void acceptsCorrectHistory() {
     HistoryVerdict verdict = verdict();
 
     assertThat(verdict.problems()).isEmpty();
@@ -76,7 +83,7 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void callsWithoutAnswerMayHaveBeenAppliedOrNot() {
+  void acceptsEitherOutcomeOfIndeterminateCall() {
     calls(0).begin(1, false, ++nanos);
     calls(0).fail(++nanos, false);
     numbers[0]++; // sent, but it never took effect
@@ -84,26 +91,26 @@ final class HistoryCheckTest {
     calls(1).fail(++nanos, false);
     long unused = apply(1, 1, ++numbers[1]);
     write(0, 1);
-    calls(0).begin(2, false, ++nanos); // open to the end, and applied
+    calls(0).begin(2, false, ++nanos); // never completes, and is applied
     unused = apply(0, 2, ++numbers[0]);
-    calls(1).begin(2, false, ++nanos); // open to the end, and not applied
+    calls(1).begin(2, false, ++nanos); // never completes, and is not applied
 
     assertThat(verdict().problems()).isEmpty();
     assertThat(verdict().good()).isTrue();
   }
 
   @Test
-  void aLostWriteIsFound() {
+  void detectsLostWrite() {
     calls(0).begin(1, false, ++nanos);
     calls(0).end(++nanos, value(1) + 1); // acknowledged, but it never took effect
 
     assertThat(verdict().lost()).isEqualTo(1);
-    assertThat(verdict().linearizable()).as("nobody has read it yet").isTrue();
+    assertThat(verdict().linearizable()).as("no client has read the key yet").isTrue();
     assertThat(verdict().good()).isFalse();
   }
 
   @Test
-  void aLostWriteThatSomebodyReadsIsNotLinearizableEither() {
+  void observedLostWriteIsNotLinearizable() {
     calls(0).begin(1, false, ++nanos);
     calls(0).end(++nanos, value(1) + 1);
     read(1, 1);
@@ -115,17 +122,17 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void aWriteThatIsAppliedTwiceIsFound() {
+  void detectsDuplicateWrite() {
     write(0, 1);
     long unused = apply(0, 1, numbers[0]);
 
     assertThat(verdict().duplicates()).isEqualTo(1);
-    assertThat(verdict().lost()).as("a duplicate makes up for nothing").isZero();
+    assertThat(verdict().lost()).as("a duplicate does not count as a lost write").isZero();
     assertThat(verdict().good()).isFalse();
   }
 
   @Test
-  void aDuplicateDoesNotHideALostWrite() {
+  void duplicateDoesNotHideLostWrite() {
     long unused = apply(0, 1, numbers[0]);
     calls(0).begin(1, false, ++nanos);
     calls(0).end(++nanos, value(1) + 1);
@@ -136,7 +143,7 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void aRefusedWriteThatWasAppliedAllTheSameIsFound() {
+  void detectsRejectedWriteThatWasApplied() {
     calls(0).begin(1, false, ++nanos);
     calls(0).fail(++nanos, true);
     long unused = apply(0, 1, ++numbers[0]);
@@ -146,7 +153,7 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void aStaleReadIsFound() {
+  void detectsStaleRead() {
     write(0, 1);
     calls(1).begin(1, true, ++nanos);
     calls(1).end(++nanos, value(1) - 1);
@@ -157,7 +164,7 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void aReadOfTheFutureIsFound() {
+  void detectsReadOfFutureValue() {
     calls(1).begin(1, true, ++nanos);
     calls(1).end(++nanos, value(1) + 1);
     write(0, 1);
@@ -167,7 +174,7 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void twoWritesWithTheSameAnswerAreFound() {
+  void detectsWritesWithSameResult() {
     write(0, 1);
     calls(1).begin(1, false, ++nanos);
     calls(1).end(++nanos, apply(1, 1, ++numbers[1]) - 1);
@@ -188,15 +195,14 @@ final class HistoryCheckTest {
   }
 
   @Test
-  void replicasThatDisagreeAreFound() {
+  void detectsDivergedReplicas() {
     assertThat(verdict(false).statesAgree()).isFalse();
-    assertThat(verdict(false).problems())
-        .containsExactly("the replicas do not hold the same state");
+    assertThat(verdict(false).problems()).containsExactly("the replicas have different states");
     assertThat(verdict(false).good()).isFalse();
   }
 
   @Test
-  void aLongRunIsSearchedOnSomeKeysAndCountedOnAll() {
+  void samplesLongHistoryButCountsAllWrites() {
     for (int i = 0; i < 180_000; i++) {
       write(0, i % KEYS);
     }
@@ -204,7 +210,7 @@ final class HistoryCheckTest {
     assertThat(verdict().checked()).isBetween(60_000L, 150_000L);
 
     calls(0).begin(KEYS - 1, false, ++nanos);
-    calls(0).end(++nanos, 1); // a lost write, of which the search does not learn
+    calls(0).end(++nanos, 1); // a lost write on a key outside the sample
 
     assertThat(verdict().linearizable()).isTrue();
     assertThat(verdict().lost()).isEqualTo(1);
@@ -214,5 +220,37 @@ final class HistoryCheckTest {
     calls(1).end(++nanos, value(0) - 1);
 
     assertThat(verdict().linearizable()).isFalse();
+  }
+
+  @Test
+  void keyValueDriverDetectsLostAndDuplicateIncrements() {
+    KvDriver driver = new KvDriver(OPTIONS);
+    driver.command(0, 1, 1);
+    driver.onResult(1, false, KvResult.encode(new KvResult.Sum(1, 1)));
+    driver.command(0, 1, 2); // outcome unknown
+
+    assertThat(driver.usedKeys()).containsExactly(driver.prefix() + 1);
+    assertThat(driver.verdict(clients, key -> 0).lost()).isEqualTo(1);
+    assertThat(driver.verdict(clients, key -> key == 1 ? 1 : 0).good()).isTrue();
+    assertThat(driver.verdict(clients, key -> key == 1 ? 2 : 0).good()).isTrue();
+    assertThat(driver.verdict(clients, key -> key == 1 ? 3 : 0).duplicates()).isEqualTo(1);
+
+    calls(1).begin(1, true, ++nanos);
+    calls(1).end(++nanos, value(1) - 1);
+    assertThat(driver.verdict(clients, key -> key == 1 ? 1 : 0).linearizable()).isFalse();
+  }
+
+  /** The first write runs from time 10 to 20 and has index 5. */
+  @ParameterizedTest
+  @CsvSource({"21, 6, true", "15, 4, true", "21, 4, false", "15, 5, false"})
+  void customDriverChecksLogOrderAgainstRealTime(long start, long index, boolean valid) {
+    CallLog first = new CallLog(1, 10);
+    first.begin(0, false, 10);
+    first.end(20, 5);
+    CallLog second = new CallLog(1, 10);
+    second.begin(0, false, start);
+    second.end(30, index);
+
+    assertThat(CustomDriver.verdict(List.of(first, second), true).good()).isEqualTo(valid);
   }
 }

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Price files as editors save them. */
 final class PricesTest {
   private static final String FILE =
       """
@@ -26,10 +25,10 @@ final class PricesTest {
       }
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void aFileMeansTheSameHoweverItWasSaved() throws IOException {
+  void acceptsByteOrderMarksAndAnyKeyCase() throws IOException {
     Prices expected = read(FILE.getBytes(StandardCharsets.UTF_8));
 
     assertThat(expected.name()).isEqualTo("Kölner Tarif");
@@ -41,7 +40,7 @@ final class PricesTest {
   }
 
   @Test
-  void anotherEncodingIsRefusedWithItsLine() {
+  void rejectsOtherEncodingsWithLineNumber() {
     assertThatThrownBy(() -> read(FILE.getBytes(Charset.forName("windows-1252"))))
         .hasMessageEndingWith(
             "line 2 is not UTF-8 (in windows-1252 it reads \"Kölner\"): save the file as UTF-8");
@@ -56,13 +55,13 @@ final class PricesTest {
         "\"perMillionWrites\" | \"perMillionWriting\" | line 5, at perMillionWrites",
         "\"perMillionReads\" | \"perMillionWrites\" | line 3",
       })
-  void aSlipIsRefusedWithItsPlace(String right, String wrong, String place) {
+  void reportsLocationOfError(String right, String wrong, String place) {
     assertThatThrownBy(() -> read(FILE.replace(right, wrong).getBytes(StandardCharsets.UTF_8)))
-        .hasMessageContaining("cannot be used: it must be a JSON object")
-        .hasMessageEndingWith("what is wrong begins in " + place);
+        .hasMessageContaining("invalid price file")
+        .hasMessageEndingWith("error in " + place + ". See docs/results.md for the format");
   }
 
   private Prices read(byte[] content) throws IOException {
-    return Prices.read(Files.write(folder.resolve("prices.json"), content));
+    return Prices.read(Files.write(directory.resolve("prices.json"), content));
   }
 }

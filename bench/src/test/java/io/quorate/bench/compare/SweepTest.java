@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class SweepTest {
   private static final CompareOptions BASE =
-      Asked.of("raft", "s3").clients(64).payloadBytes(256).keys(16).repeat(2).options();
+      OptionsBuilder.of("raft", "s3").clients(64).payloadBytes(256).keys(16).repeat(2).options();
 
   private static <T> List<T> values(String text, Function<CompareOptions, T> value) {
     return Sweep.parse(text, BASE, size -> size.equals("4KiB") ? 4096 : 64).points().stream()
@@ -32,14 +32,14 @@ final class SweepTest {
   }
 
   @Test
-  void nonsenseIsRefusedInAClearSentence() {
+  void rejectsInvalidSweeps() {
     refused("clients", "--sweep must be");
     refused("clients=", "--sweep must be");
-    refused("clients=1,,2", "needs numbers from 1 on, \"\" is none");
-    refused("clients=0", "needs numbers from 1 on, \"0\" is none");
+    refused("clients=1,,2", "needs positive integers, was \"\"");
+    refused("clients=0", "needs positive integers, was \"0\"");
     refused("clients=16,16", "names 16 twice");
     refused("clients=5000", "--clients must be 1 to 4096");
-    refused("linger=soon", "needs times such as 0ms or 20ms, \"soon\" is none");
+    refused("linger=soon", "needs durations such as 0ms or 20ms, was \"soon\"");
   }
 
   private static void refused(String text, String why) {

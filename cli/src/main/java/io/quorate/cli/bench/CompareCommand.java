@@ -2,59 +2,79 @@
 
 package io.quorate.cli.bench;
 
+import io.quorate.bench.TempDirectories;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.CompareOptions.ObjectStoreOptions;
-import io.quorate.bench.compare.Conditions;
-import io.quorate.bench.compare.Conditions.Durability;
-import io.quorate.bench.compare.Conditions.Layout;
 import io.quorate.bench.compare.Contenders;
-import io.quorate.bench.compare.Prices;
-import io.quorate.bench.compare.Run;
+import io.quorate.bench.compare.CustomMachine;
+import io.quorate.bench.compare.Deployment;
+import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.RunMode;
+import io.quorate.bench.compare.RunMode.Durability;
+import io.quorate.bench.compare.RunMode.Layout;
 import io.quorate.bench.compare.Sweep;
-import io.quorate.bench.report.Outcome;
+import io.quorate.bench.compare.SweepRun;
+import io.quorate.bench.report.ComparisonReport;
+import io.quorate.bench.report.SavedResults;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Terminal;
+import io.quorate.node.GroupConfig;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Quantities;
-import io.quorate.s3.endpoint.Latency;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
-/** Runs the same load and the same fault on several backends and prints one table. */
+/** Runs the same load and fault on several backends, and reports the results. */
 @Command(
     name = "compare",
     description = {
-      "Runs the same load and the same fault on several backends and prints one table.",
+      "Compares throughput, latency, failover time and cost of the backends.",
       "",
-      "Each contender is a group of real replicas: gRPC on loopback, a log on disk with fsync; S3"
-          + " through the AWS SDK against an embedded endpoint that fsyncs. The leader is stopped"
-          + " without warning in the middle, and the whole history is checked: a fast wrong run is"
-          + " a failed run (exit code 1)."
+      "Each backend runs as a group of real replicas, with gRPC and fsync. The leader is killed in"
+          + " every round, and the history is checked. A failed check exits with status 1. The"
+          + " default run takes about two minutes."
     },
-    sortOptions = false)
+    sortOptions = false,
+    abbreviateSynopsis = true)
 public final class CompareCommand extends Subcommand {
+  private static final int KEYS = 1024;
+
+  /** The options that do not apply to a running group. */
+  private static final List<String> LOCAL_OPTIONS =
+      List.of(
+          "--backends",
+          "--peers",
+          "--replicas",
+          "--layout",
+          "--durability",
+          "--data-dir",
+          "--rtt",
+          "--s3",
+          "--s3-bucket",
+          "--s3-latency",
+          "--set",
+          "--machine");
+
   @Option(
       names = "--backends",
       split = ",",
-      defaultValue = "raft,vsr,s3",
-      description = "Contenders (default: ${DEFAULT-VALUE}).")
+      defaultValue = "raft,vsr,paxos,s3",
+      paramLabel = "NAME",
+      description = "Backends to compare (default: ${DEFAULT-VALUE}).")
   private List<String> backends;
 
   @Option(
@@ -62,43 +82,69 @@ public final class CompareCommand extends Subcommand {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Other libraries to set beside them: ratis (Apache Ratis), jraft (SOFAJRaft), aeron"
-              + " (Aeron Cluster, made to sync), each with its own durable defaults.")
+          "Other libraries to include: ratis (Apache Ratis), jraft (SOFAJRaft), aeron (Aeron"
+              + " Cluster).")
   private List<String> peers = new ArrayList<>();
 
   @Option(
       names = "--replicas",
       defaultValue = "3",
+      paramLabel = "N",
       description = "Size of each group (default: ${DEFAULT-VALUE}).")
   private int replicas;
 
   @Option(
-      names = "--warmup",
-      defaultValue = "3s",
-      paramLabel = "TIME",
-      description = "Load before anything is measured (default: ${DEFAULT-VALUE}).")
-  private Duration warmup;
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "Directory on the disk to measure (default: the temporary directory).")
+  private Path dataDirectory = TempDirectories.parent();
 
   @Option(
-      names = "--duration",
-      defaultValue = "10s",
+      names = "--rtt",
+      defaultValue = "0ms",
       paramLabel = "TIME",
-      description = "Load that is measured; the fault falls into its middle (default: 10s).")
-  private Duration duration;
+      description =
+          "Round-trip time to add between replicas: a duration, zones (2ms) or regions (60ms).")
+  private String roundTrip;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "Measure the running key-value group with this configuration. Uses temporary keys and"
+              + " injects no faults.")
+  private @Nullable Path config;
+
+  @Option(
+      names = "--token-file",
+      defaultValue = "${env:QUORATE_TOKEN_FILE:-}",
+      paramLabel = "FILE",
+      description = "Access token for --config (default: the file in QUORATE_TOKEN_FILE).")
+  private String tokenFile;
 
   @Option(
       names = "--clients",
       defaultValue = "64",
-      description = "Calls outstanding, at most (default: ${DEFAULT-VALUE}).")
+      paramLabel = "N",
+      description = "Concurrent clients, each with one call in flight (default: ${DEFAULT-VALUE}).")
   private int clients;
+
+  @Option(
+      names = "--callers",
+      defaultValue = "callback",
+      paramLabel = "MODE",
+      description =
+          "How clients wait: callback (default executor), blocking (join() on virtual threads) or"
+              + " direct (ClientSettings.DIRECT). Default: ${DEFAULT-VALUE}.")
+  private String callers;
 
   @Option(
       names = "--rate",
       paramLabel = "N/s",
       converter = RateConverter.class,
       description =
-          "Calls made a second, whatever the answers; latencies count from the time at which a"
-              + " call was due (default: as many as are answered).")
+          "Send this many calls per second, and include queueing time in the latency (default: as"
+              + " fast as possible).")
   private int rate;
 
   @Option(
@@ -110,115 +156,72 @@ public final class CompareCommand extends Subcommand {
 
   @Option(
       names = "--reads",
-      defaultValue = "0%",
+      defaultValue = "0",
       paramLabel = "PERCENT",
-      description = "Share of linearizable reads (default: ${DEFAULT-VALUE}).")
+      description = "Percentage of calls that are reads (default: ${DEFAULT-VALUE}).")
   private String reads;
-
-  @Option(
-      names = "--fault",
-      defaultValue = "kill-leader",
-      description =
-          "kill-leader; for 5 s pause-leader (with --layout process), stall-disk (the leader's; not"
-              + " for s3), partition-leader or s3-503;"
-              + " or none (default: ${DEFAULT-VALUE}).")
-  private String fault;
-
-  @Option(
-      names = "--layout",
-      defaultValue = "local",
-      description =
-          "local: all replicas in this process; process: each in its own, killed by SIGKILL"
-              + " (default: ${DEFAULT-VALUE}).")
-  private String layout;
 
   @Option(
       names = "--consistency",
       defaultValue = "linearizable",
       paramLabel = "MODE",
-      description =
-          "Of reads: linearizable, lease, bounded:MILLIS or local (default: ${DEFAULT-VALUE}).")
+      description = "Read consistency: linearizable (default), lease, bounded:MILLIS or local.")
   private String consistency;
+
+  @Option(
+      names = "--fault",
+      paramLabel = "NAME",
+      description =
+          "kill-leader (default), none, or a fault that lasts up to 5 s: pause-leader, stall-disk,"
+              + " partition-leader or s3-503.")
+  private @Nullable String fault;
+
+  @Option(
+      names = "--layout",
+      defaultValue = "local",
+      paramLabel = "MODE",
+      description =
+          "local (default) runs all replicas in this JVM; process starts one JVM per replica.")
+  private String layout;
 
   @Option(
       names = "--durability",
       defaultValue = "fsync",
-      description =
-          "fsync: acknowledged commands survive the loss of power; os: only the death of processes"
-              + " (default: ${DEFAULT-VALUE}).")
+      paramLabel = "MODE",
+      description = "fsync (default) survives a power failure; os survives only process crashes.")
   private String durability;
-
-  @Option(
-      names = "--s3",
-      defaultValue = "embedded",
-      paramLabel = "URL",
-      description =
-          "Object store: embedded (default), or the URL of an S3 endpoint, with credentials where"
-              + " the AWS SDK looks for them.")
-  private String s3;
-
-  @Option(
-      names = "--s3-bucket",
-      defaultValue = "compare",
-      paramLabel = "NAME",
-      description = "Bucket at that URL; keys go below a prefix of their own (default: compare).")
-  private String s3Bucket;
-
-  @Option(
-      names = "--s3-latency",
-      defaultValue = "none",
-      paramLabel = "PROFILE",
-      description =
-          "Latency of the embedded object store: none, standard or express (default: none)."
-              + " The last two are Quorate's own models of S3; a real bucket may be slower.")
-  private String s3Latency;
-
-  @Option(
-      names = "--price",
-      paramLabel = "FILE",
-      description =
-          "Prices of requests as JSON (default: the list prices of S3 Standard that ship with this"
-              + " program, of Express with --s3-latency express).")
-  private @Nullable Path price;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description =
-          "Configuration of the replicas, such as quorate.s3.linger=5ms; a backend ignores the"
-              + " section of another.")
+      description = "Override a replica setting, for example quorate.s3.linger=5ms.")
   private Map<String, String> settings = new LinkedHashMap<>();
+
+  @Mixin private final RoundOptions rounds = new RoundOptions();
+  @Mixin private final StoreOptions store = new StoreOptions();
+  @Mixin private final MachineOptions machine = new MachineOptions();
 
   @Option(
       names = "--sweep",
       paramLabel = "OPTION=VALUES",
       description =
-          "Runs the whole comparison at each of several values: clients=1,16,64,256,1024,"
-              + " replicas=1,3,5, payload=64B,256B,4KiB, or linger=0ms,5ms,20ms (of the S3"
-              + " backend).")
+          "Repeat the comparison for each value: clients=1,16,64, replicas=3,5, payload=64B,4KiB or"
+              + " linger=0ms,20ms (S3 only).")
   private @Nullable String sweep;
 
   @Option(
       names = "--against",
       paramLabel = "FILE",
       description =
-          "An earlier results.json made with the same options: shows what changed and what is"
-              + " noise. Throughput, latency p50 or p99, or the gap worse by more than noise ends"
-              + " this with exit code 1.")
+          "Compare with an earlier results.json that has the same options. Exit with status 1 on a"
+              + " regression.")
   private @Nullable Path against;
-
-  @Option(
-      names = "--repeat",
-      defaultValue = "1",
-      description =
-          "Runs of each contender, in turns; figures are then medians with ranges (default:"
-              + " ${DEFAULT-VALUE}).")
-  private int repeat;
 
   @Option(
       names = "--seed",
       defaultValue = "1",
-      description = "Seed of keys and mix (default: ${DEFAULT-VALUE}).")
+      paramLabel = "N",
+      description = "Random seed of the workload (default: ${DEFAULT-VALUE}).")
   private long seed;
 
   @Option(
@@ -226,135 +229,114 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "report",
       paramLabel = "DIR",
       description =
-          "Folder for report.html, results.json and latency histograms (default:"
+          "Directory for report.html, results.json and latency histograms (default:"
               + " ${DEFAULT-VALUE}).")
-  private Path report;
+  private Path directory;
+
+  @Option(names = "--verbose", description = "Print all metrics and detailed progress.")
+  private boolean verbose;
 
   @Option(names = "--json", description = "Print the results as JSON instead of the table.")
   private boolean json;
 
+  /** The validated inputs of a comparison. */
+  private record Plan(Sweep sweep, @Nullable DiskProfile disk, @Nullable SavedResults baseline) {}
+
   @Override
   public Integer call() throws InterruptedException, IOException {
-    Sweep sweep = sweep();
-    sweep.points().forEach(point -> Contenders.check(point.options()));
-    Path earlier = against;
-    PrintWriter out = out();
-    PrintWriter err = err();
-    CompareProgress progress = new CompareProgress(err, Terminal.shows(), sweep);
-    progress.announce();
-    List<Run> runs = sweep.run(progress);
-    Outcome outcome = Outcome.of(sweep, runs, earlier, Instant.now());
-    outcome.write(report, runs);
-    out.print(json ? outcome.json() : outcome.table());
-    out.flush();
+    Plan plan = plan();
+    List<SweepRun> runs;
+    try (CompareProgress progress =
+        new CompareProgress(err(), Terminal.shows(), verbose, plan.sweep)) {
+      progress.announce();
+      runs = plan.sweep.run(progress);
+    }
+    ComparisonReport report =
+        ComparisonReport.of(plan.sweep, runs, plan.disk, plan.baseline, Instant.now());
+    out().print(json ? report.json() : report.text(verbose));
+    out().flush();
+    report.write(directory, runs);
     runs.stream()
-        .map(Run::measured)
-        .filter(result -> !result.description().settings().isEmpty())
+        .map(SweepRun::measured)
+        .filter(result -> verbose && !result.description().settings().isEmpty())
         .map(result -> result.contender() + ": " + result.description().settings())
         .distinct()
-        .forEach(err::println);
-    outcome.problems().forEach(err::println);
-    err.println("report: " + report.resolve("report.html") + " (data: results.json beside it)");
-    return outcome.exitCode();
+        .forEach(err()::println);
+    report.problems().forEach(err()::println);
+    err().println("report: " + directory.resolve("report.html") + " (data: results.json)");
+    return report.exitCode();
   }
 
-  private Sweep sweep() {
-    String wanted = sweep;
+  private Plan plan() {
     try {
-      CompareOptions base = options();
-      Sweep all =
-          wanted == null
+      SavedResults baseline = against == null ? null : SavedResults.read(against);
+      CompareOptions base = options(baseline);
+      Sweep points =
+          sweep == null
               ? Sweep.none(base)
-              : Sweep.parse(wanted, base, text -> Quantities.size(text).bytes());
-      if (against != null) {
-        Outcome.check(all, against);
+              : Sweep.parse(sweep, base, text -> Quantities.size(text).bytes());
+      if (baseline != null) {
+        ComparisonReport.check(points, baseline);
       }
-      return all;
+      points.points().forEach(point -> Contenders.check(point.options()));
+      return new Plan(points, config == null ? DiskProfile.measure(dataDirectory) : null, baseline);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
     }
   }
 
-  private CompareOptions options() {
-    refuseUnknown("backend", backends, Contenders.BACKENDS);
-    refuseUnknown("peer", peers, Contenders.PEERS);
+  private CompareOptions options(@Nullable SavedResults baseline) {
+    OptionValues.requireKnown("backend", backends, Contenders.BACKENDS);
+    OptionValues.requireKnown("peer", peers, Contenders.PEERS);
+    rejectCombination("--config", LOCAL_OPTIONS);
+    rejectCombination("--machine", List.of("--payload"));
+    GroupConfig group =
+        config == null
+            ? null
+            : GroupConfig.load(
+                config, tokenFile.isEmpty() ? Map.of() : Map.of("grpc.token-file", tokenFile));
+    CustomMachine custom = machine.resolve();
+    if (baseline != null) {
+      baseline.copyPutLimit(settings);
+    }
+    String defaultLatency = baseline == null ? "standard" : baseline.s3Latency();
     return new CompareOptions(
-        Stream.concat(backends.stream(), peers.stream()).toList(),
-        replicas,
-        warmup,
-        duration,
+        group == null
+            ? Stream.concat(backends.stream(), peers.stream()).toList()
+            : List.of(group.backend()),
+        group == null ? replicas : group.members().size(),
+        rounds.warmup(baseline),
+        rounds.autoWarmup(baseline),
+        rounds.duration(baseline),
         clients,
         rate,
-        payload.toIntBytes(),
-        percent(),
-        1024,
-        choice("--fault", fault, Fault.values()),
-        repeat,
+        custom == null ? payload.toIntBytes() : custom.meanCommandBytes(),
+        OptionValues.readPercent(reads),
+        KEYS,
+        OptionValues.choice(
+            "--fault",
+            Objects.requireNonNullElse(fault, group == null ? "kill-leader" : "none"),
+            Fault.values()),
+        rounds.repeat(baseline),
         seed,
-        report,
-        store(),
+        directory,
+        store.resolve(defaultLatency),
         new TreeMap<>(settings),
-        new Conditions(
-            choice("--layout", layout, Layout.values()),
-            choice("--durability", durability, Durability.values()),
-            consistency));
+        new RunMode(
+            OptionValues.choice("--layout", layout, Layout.values()),
+            OptionValues.choice("--durability", durability, Durability.values()),
+            consistency,
+            OptionValues.choice("--callers", callers, RunMode.Callers.values())),
+        new Deployment(dataDirectory, OptionValues.roundTrip(roundTrip), group),
+        custom);
   }
 
-  private void refuseUnknown(String what, List<String> names, List<String> known) {
-    for (String name : names) {
-      if (!known.contains(name)) {
-        throw new IllegalArgumentException(
-            "unknown " + what + " \"" + name + "\"; there are: " + String.join(", ", known));
+  private void rejectCombination(String option, List<String> others) {
+    ParseResult parsed = spec().commandLine().getParseResult();
+    for (String other : others) {
+      if (parsed.hasMatchedOption(option) && parsed.hasMatchedOption(other)) {
+        throw new IllegalArgumentException(other + " cannot be combined with " + option);
       }
     }
-  }
-
-  private ObjectStoreOptions store() {
-    Latency latency = choice("--s3-latency", s3Latency, Latency.values());
-    boolean embedded = s3.equals("embedded");
-    if (!embedded && latency != Latency.NONE) {
-      throw new IllegalArgumentException(
-          "--s3-latency goes with the embedded object store only; " + s3 + " has its own");
-    }
-    Path file = price;
-    Prices prices =
-        file != null
-            ? Prices.read(file)
-            : Prices.shipped(latency == Latency.EXPRESS ? "express" : "standard");
-    return new ObjectStoreOptions(embedded ? null : uri(), s3Bucket, latency, prices);
-  }
-
-  private URI uri() {
-    if (!s3.startsWith("http://") && !s3.startsWith("https://")) {
-      throw new IllegalArgumentException(
-          "--s3 must be embedded or a URL such as https://s3.eu-central-1.amazonaws.com, was \""
-              + s3
-              + "\"");
-    }
-    return URI.create(s3);
-  }
-
-  private int percent() {
-    String number = reads.endsWith("%") ? reads.substring(0, reads.length() - 1) : reads;
-    try {
-      return Integer.parseInt(number.strip());
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(
-          "--reads must be a share such as 30%, was \"" + reads + "\"", e);
-    }
-  }
-
-  private static <E extends Enum<E>> E choice(String option, String text, E[] values) {
-    List<String> words =
-        Arrays.stream(values)
-            .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .toList();
-    int index = words.indexOf(text);
-    if (index < 0) {
-      String others = String.join(", ", words.subList(0, words.size() - 1));
-      throw new IllegalArgumentException(
-          option + " must be " + others + " or " + words.getLast() + ", was \"" + text + "\"");
-    }
-    return values[index];
   }
 }

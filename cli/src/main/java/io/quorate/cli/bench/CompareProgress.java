@@ -5,127 +5,92 @@ package io.quorate.cli.bench;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.Comparison;
 import io.quorate.bench.compare.Sweep;
+import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
-/**
- * Prints the progress of a comparison. Updates overwrite one line on a terminal, and are separate
- * lines otherwise.
- */
-final class CompareProgress implements Comparison.Progress {
-  /** The time per run for startup, recovery, checking and shutdown, as measured on two cores. */
-  private static final long OVERHEAD_SECONDS = 5;
+/** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per run. */
+final class CompareProgress implements Comparison.Progress, AutoCloseable {
+  private static final int BAR_WIDTH = 20;
+
+  /** A line that wraps cannot be redrawn. */
+  private static final int LINE_WIDTH = 79;
+
+  private static final String CLEAR_LINE = "\r\033[K";
 
   private final PrintWriter err;
-  private final boolean terminal;
-  private final Sweep sweep;
-  private final long begun = System.nanoTime();
+  private final boolean redraw;
+  private final boolean verbose;
+  private final CompareOptions options;
+  private final int totalRuns;
+  private int finishedRuns = -1;
   private String point = "";
-  private int run;
-  private boolean measured;
-  private boolean struck;
+  private String label = "";
 
-  CompareProgress(PrintWriter err, boolean terminal, Sweep sweep) {
+  CompareProgress(PrintWriter err, boolean terminal, boolean verbose, Sweep sweep) {
     this.err = err;
-    this.terminal = terminal;
-    this.sweep = sweep;
+    this.redraw = terminal && !verbose;
+    this.verbose = verbose;
+    options = sweep.points().getFirst().options();
+    totalRuns = sweep.runs() + (options.hasWarmUpRound() ? sweep.runs() / options.repeat() : 0);
   }
 
-  /** Prints the plan and its estimated duration. */
   void announce() {
-    CompareOptions first = sweep.points().get(0).options();
     err.printf(
         Locale.ROOT,
-        "Comparing %s: each is started as a group of real replicas and gets the same load through"
-            + " the public client,%n%s after %s of warm-up. %sThen its whole history is checked.%n",
-        String.join(", ", first.backends()),
-        seconds(first.duration().toSeconds()),
-        seconds(first.warmup().toSeconds()),
-        first.fault() == CompareOptions.Fault.NONE
-            ? ""
-            : "Half-way its leader is made to fail without warning. ");
-    err.printf(
-        Locale.ROOT,
-        "%d %s, about %s in all.%n%n",
-        sweep.runs(),
-        sweep.runs() == 1 ? "run" : "runs",
-        seconds(plannedSeconds()));
-  }
-
-  private long plannedSeconds() {
-    CompareOptions first = sweep.points().get(0).options();
-    long each = first.warmup().plus(first.duration()).toSeconds() + OVERHEAD_SECONDS;
-    return each * sweep.runs();
-  }
-
-  private static String seconds(long seconds) {
-    return seconds < 120 ? seconds + " s" : Math.round(seconds / 60.0) + " min";
+        "Measuring %s: %s of %s, fault: %s%n",
+        String.join(", ", options.backends()),
+        options.repeat() == 1 ? "1 round" : options.repeat() + " rounds",
+        Quantities.format(options.duration()),
+        options.fault().optionValue());
   }
 
   @Override
   public void point(String option, String value) {
-    point = option.isEmpty() ? "" : " at " + option + " " + value;
+    point = option.isEmpty() ? "" : " " + option + "=" + value;
   }
 
   @Override
-  public void run(String contender, int round, int of) {
-    run++;
-    struck = false;
-    long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
-    // After the first run, extrapolate from the time taken so far.
-    long left =
-        run == 1 ? plannedSeconds() : passed * (sweep.runs() - run + 1) / Math.max(1, run - 1);
-    clear();
-    err.printf(
-        Locale.ROOT,
-        "Run %d of %d: %s%s%s; about %s left%n",
-        run,
-        sweep.runs(),
-        contender,
-        point,
-        of > 1 ? ", round " + round + " of " + of : "",
-        seconds(left));
+  public void run(String contender, int round, int rounds) {
+    finishedRuns++;
+    label = (round == 0 ? "warm-up" : "round " + round + "/" + rounds) + point + " " + contender;
+    if (!redraw) {
+      err.println(bar());
+    }
   }
 
   @Override
-  public void phase(String contender, String what) {
-    struck |= measured;
-    measured = false;
-    clear();
-    err.println("  " + contender + ": " + what);
-  }
-
-  @Override
-  public void second(String contender, String phase, long remainingSeconds, long calls) {
-    boolean warming = phase.equals("warm-up");
-    measured = !warming;
-    boolean fault = sweep.points().get(0).options().fault() != CompareOptions.Fault.NONE;
-    String next =
-        warming
-            ? "measuring"
-            : fault && !struck ? "the leader is made to fail" : "the history is checked";
-    String line =
-        String.format(
-            Locale.ROOT,
-            "  %s: %s, %,d commands/s; in %d s %s",
-            contender,
-            phase,
-            calls,
-            remainingSeconds,
-            next);
-    if (terminal) {
-      clear();
-      err.print(line);
+  public void phase(String contender, String description) {
+    if (redraw) {
+      String line = bar() + ": " + description;
+      err.print(CLEAR_LINE + line.substring(0, Math.min(line.length(), LINE_WIDTH)));
       err.flush();
-    } else {
-      err.println(line);
+    } else if (verbose) {
+      err.println("  " + contender + ": " + description);
     }
   }
 
-  private void clear() {
-    if (terminal) {
-      err.print("\r\033[K");
-    }
+  @Override
+  public void second(String contender, String phase, long remainingSeconds, long callsPerSecond) {
+    phase(
+        contender,
+        String.format(Locale.ROOT, "%s, %,d/s", phase, callsPerSecond)
+            + (verbose ? ", up to " + remainingSeconds + " s left" : ""));
+  }
+
+  private String bar() {
+    int filled = BAR_WIDTH * finishedRuns / totalRuns;
+    return String.format(
+        Locale.ROOT,
+        "[%s%s] %2d%% %s",
+        "#".repeat(filled),
+        "-".repeat(BAR_WIDTH - filled),
+        100 * finishedRuns / totalRuns,
+        label);
+  }
+
+  @Override
+  public void close() {
+    err.println(redraw ? CLEAR_LINE : "");
   }
 }

@@ -18,7 +18,7 @@ final class RateConverter implements ITypeConverter<Integer> {
       return Integer.valueOf(number);
     } catch (NumberFormatException e) {
       throw new TypeConversionException(
-          "\"" + value + "\" is no rate: give calls a second, such as 200/s");
+          "\"" + value + "\" is not a rate. Pass calls per second, such as 200/s");
     }
   }
 }

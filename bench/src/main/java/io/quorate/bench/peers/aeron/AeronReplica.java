@@ -35,12 +35,12 @@ final class AeronReplica implements Replica {
 
   @Override
   public Status status() {
-    return new Status(service.leads(), 0, service.applied(), new TreeMap<>());
+    return new Status(service.isLeader(), 0, service.applied(), new TreeMap<>());
   }
 
   @Override
-  public byte[] diary() {
-    return service.answer(CounterMachine.diary());
+  public byte[] clientStats() {
+    return service.answer(CounterMachine.clientStats());
   }
 
   /**
@@ -49,11 +49,11 @@ final class AeronReplica implements Replica {
    */
   @Override
   public CompletableFuture<Void> abort() {
-    CloseHelper.close(AeronPeer.QUIET, driver);
+    CloseHelper.close(AeronContender.QUIET, driver);
     List<AutoCloseable> rest = new ArrayList<>(parts);
     Collections.reverse(rest);
     return CompletableFuture.runAsync(
-        () -> CloseHelper.closeAll(AeronPeer.QUIET, rest),
+        () -> CloseHelper.closeAll(AeronContender.QUIET, rest),
         task -> Thread.ofPlatform().name("aeron-abort").daemon().start(task));
   }
 }

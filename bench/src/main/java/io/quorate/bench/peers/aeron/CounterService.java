@@ -24,7 +24,7 @@ final class CounterService implements ClusteredService {
   private final CounterMachine counters;
   private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
   private @Nullable Cluster cluster;
-  private volatile boolean leads;
+  private volatile boolean isLeader;
   private long count;
   private volatile long applied;
 
@@ -33,8 +33,8 @@ final class CounterService implements ClusteredService {
   }
 
   /** Returns true if this replica considers itself the leader. */
-  boolean leads() {
-    return leads;
+  boolean isLeader() {
+    return isLeader;
   }
 
   /**
@@ -63,9 +63,9 @@ final class CounterService implements ClusteredService {
       int offset,
       int length,
       Header header) {
-    byte[] body = Message.bodyOfCall(buffer, offset, length);
+    byte[] body = MessageCodec.bodyOfCall(buffer, offset, length);
     byte[] answer;
-    if (Message.kind(buffer, offset) == Message.QUERY) {
+    if (MessageCodec.kind(buffer, offset) == MessageCodec.QUERY) {
       answer = answer(body);
     } else {
       synchronized (counters) {
@@ -74,7 +74,7 @@ final class CounterService implements ClusteredService {
     }
     applied = ++count;
     if (session != null) {
-      send(session, Message.answer(out, Message.number(buffer, offset), answer));
+      send(session, MessageCodec.answer(out, MessageCodec.number(buffer, offset), answer));
     }
   }
 
@@ -96,12 +96,12 @@ final class CounterService implements ClusteredService {
 
   @Override
   public void onRoleChange(Cluster.Role role) {
-    leads = role == Cluster.Role.LEADER;
+    isLeader = role == Cluster.Role.LEADER;
   }
 
   @Override
   public void onTakeSnapshot(ExclusivePublication snapshot) {
-    throw new UnsupportedOperationException("nobody asks for a snapshot in a comparison");
+    throw new UnsupportedOperationException("snapshots are not supported in a comparison");
   }
 
   @Override

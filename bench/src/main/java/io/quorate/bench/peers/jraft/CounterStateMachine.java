@@ -32,7 +32,7 @@ final class CounterStateMachine extends StateMachineAdapter {
       applied = entries.getIndex();
       // Only the replica that received the command has a caller to respond to.
       @Nullable Closure done = entries.done();
-      if (done instanceof Write write) {
+      if (done instanceof WriteClosure write) {
         write.answer(answer);
       }
       if (done != null) {

@@ -29,8 +29,8 @@ final class JraftReplica implements Replica {
   }
 
   @Override
-  public byte[] diary() {
-    return machine.answer(CounterMachine.diary());
+  public byte[] clientStats() {
+    return machine.answer(CounterMachine.clientStats());
   }
 
   /**

@@ -14,7 +14,7 @@ final class MessageSerializer extends DefaultCustomSerializer {
   @Override
   public <T extends RequestCommand> boolean serializeContent(T request, InvokeContext context) {
     if (request instanceof RpcRequestCommand command
-        && command.getRequestObject() instanceof Message message) {
+        && command.getRequestObject() instanceof RpcMessage message) {
       command.setContent(message.encode());
       return true;
     }
@@ -24,7 +24,7 @@ final class MessageSerializer extends DefaultCustomSerializer {
   @Override
   public <T extends ResponseCommand> boolean serializeContent(T response) {
     if (response instanceof RpcResponseCommand command
-        && command.getResponseObject() instanceof Message message) {
+        && command.getResponseObject() instanceof RpcMessage message) {
       command.setContent(message.encode());
       return true;
     }
@@ -34,7 +34,7 @@ final class MessageSerializer extends DefaultCustomSerializer {
   @Override
   public <T extends RequestCommand> boolean deserializeContent(T request) {
     if (request instanceof RpcRequestCommand command) {
-      command.setRequestObject(Message.decode(command.getContent()));
+      command.setRequestObject(RpcMessage.decode(command.getContent()));
       return true;
     }
     return false;
@@ -43,7 +43,7 @@ final class MessageSerializer extends DefaultCustomSerializer {
   @Override
   public <T extends ResponseCommand> boolean deserializeContent(T response, InvokeContext context) {
     if (response instanceof RpcResponseCommand command) {
-      command.setResponseObject(Message.decode(command.getContent()));
+      command.setResponseObject(RpcMessage.decode(command.getContent()));
       return true;
     }
     return false;

@@ -4,7 +4,7 @@
  * Internal: SOFAJRaft as a contender, mostly with its defaults. It is loaded on demand in an
  * isolated class loader.
  *
- * <p>Starting point: {@link io.quorate.bench.peers.jraft.JraftPeer}.
+ * <p>Starting point: {@link io.quorate.bench.peers.jraft.JraftContender}.
  */
 @NullMarked
 package io.quorate.bench.peers.jraft;

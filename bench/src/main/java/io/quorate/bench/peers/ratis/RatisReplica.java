@@ -33,13 +33,13 @@ final class RatisReplica implements Replica {
           info.getLastAppliedIndex(),
           new TreeMap<>());
     } catch (IOException e) {
-      throw new IllegalStateException("Ratis says nothing of its group: " + e, e);
+      throw new IllegalStateException("cannot read the status of the Ratis group: " + e, e);
     }
   }
 
   @Override
-  public byte[] diary() {
-    return machine.answer(CounterMachine.diary());
+  public byte[] clientStats() {
+    return machine.answer(CounterMachine.clientStats());
   }
 
   /**

@@ -4,7 +4,7 @@
  * Internal: Apache Ratis as a contender, mostly with its defaults. It is loaded on demand in an
  * isolated class loader.
  *
- * <p>Starting point: {@link io.quorate.bench.peers.ratis.RatisPeer}.
+ * <p>Starting point: {@link io.quorate.bench.peers.ratis.RatisContender}.
  */
 @NullMarked
 package io.quorate.bench.peers.ratis;

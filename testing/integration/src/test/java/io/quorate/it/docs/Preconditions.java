@@ -16,7 +16,8 @@ final class Preconditions implements AutoCloseable {
   private static final String SECURITY = "docs/operating/security.md";
   private static final String TESTING = "docs/testing-your-state-machine.md";
   private static final Pattern NEEDS_GROUP =
-      Pattern.compile("\\./quorate (kv|status|admin (?!restore|verify|effects)).*");
+      Pattern.compile(
+          "\\./quorate (kv|status|compare --config|admin (?!restore|verify|effects)).*");
 
   private final Shell shell;
   private final Replicas replicas;
@@ -40,6 +41,13 @@ final class Preconditions implements AutoCloseable {
     }
     writeFiles(command);
     prepareGroup(command);
+    if (command.contains("--commands Puts")) {
+      shell.write("Puts.java", Documents.codeBlock("docs/results.md", "class Puts"));
+      shell.run(
+          "\"$JAVA_HOME/bin/javac\" -proc:none -d classes -cp '"
+              + Documents.ROOT
+              + "/cli/target/quorate/lib/*' Puts.java");
+    }
     if (command.contains("s3 probe") && !bucketStarted) {
       shell.start("./quorate s3 serve --port 9000").awaitOutput("ready");
       bucketStarted = true;

@@ -1,0 +1,132 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads kernel statistics for the block device that holds a directory. The per-process {@code
+ * write_bytes} is misleading here: with large folios, a 300-byte record in a preallocated file
+ * counts as a megabyte, although the disk writes only one block.
+ */
+final class BlockDevice {
+  private static final long SECTOR_BYTES = 512;
+
+  /** Columns of {@code /proc/diskstats}, after major, minor and name at 0 to 2. */
+  private static final int SECTORS_WRITTEN = 9;
+
+  private static final int FLUSHES = 18;
+
+  /** Guards against cycles. A volume on a mapper on a partition needs only three layers. */
+  private static final int LAYERS_MAX = 8;
+
+  private final Path statistics;
+  private final @Nullable String name;
+  private final @Nullable String disk;
+
+  private BlockDevice(Path statistics, @Nullable String name, @Nullable String disk) {
+    this.statistics = statistics;
+    this.name = name;
+    this.disk = disk;
+  }
+
+  /**
+   * System-wide counts since boot. Each is empty if the operating system does not report it.
+   *
+   * @param writtenBytes bytes written to the partition or volume
+   * @param flushes completed cache flushes of the whole disk; requests that arrive during a flush
+   *     share the next one
+   */
+  record Counts(OptionalLong writtenBytes, OptionalLong flushes) {}
+
+  static BlockDevice below(Path directory) {
+    Path statistics = Path.of("/proc/diskstats");
+    try {
+      String store = Files.getFileStore(directory).name();
+      if (store.startsWith("/dev/")) {
+        // A mapped volume is a link. In a container the file itself may be missing.
+        Path file = Path.of(store);
+        return of(
+            Files.exists(file) ? file.toRealPath() : file, statistics, Path.of("/sys/class/block"));
+      }
+    } catch (IOException e) {
+      // Treat it like a directory that is not on a local device.
+    }
+    return new BlockDevice(statistics, null, null);
+  }
+
+  /**
+   * Returns the device for a device file, given the locations of the kernel's device information.
+   */
+  static BlockDevice of(Path device, Path statistics, Path blockDevices) {
+    String name = String.valueOf(device.getFileName());
+    return new BlockDevice(statistics, name, whole(blockDevices.resolve(name)));
+  }
+
+  /**
+   * Returns the underlying disk, or null if there is no single one. Only whole disks count flushes.
+   */
+  private static @Nullable String whole(Path described) {
+    try {
+      Path at = described.toRealPath();
+      for (int layer = 0; layer < LAYERS_MAX; layer++) {
+        List<Path> below = entries(at.resolve("slaves"));
+        Path next;
+        if (below.size() == 1) {
+          next = below.get(0).toRealPath();
+        } else if (below.isEmpty() && Files.exists(at.resolve("partition"))) {
+          next = at.getParent();
+        } else {
+          return below.isEmpty() ? String.valueOf(at.getFileName()) : null;
+        }
+        if (next == null) {
+          return null;
+        }
+        at = next;
+      }
+      return null;
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  private static List<Path> entries(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
+    }
+  }
+
+  Counts counts() {
+    OptionalLong sectors = OptionalLong.empty();
+    OptionalLong flushes = OptionalLong.empty();
+    try {
+      for (String line : Files.readAllLines(statistics)) {
+        String[] columns = line.strip().split("\\s+");
+        if (columns.length > SECTORS_WRITTEN && columns[2].equals(name)) {
+          sectors = OptionalLong.of(Long.parseLong(columns[SECTORS_WRITTEN]));
+        }
+        // Columns that Linux before 5.5 does not have.
+        if (columns.length > FLUSHES && columns[2].equals(disk)) {
+          flushes = OptionalLong.of(Long.parseLong(columns[FLUSHES]));
+        }
+      }
+    } catch (IOException e) {
+      return new Counts(OptionalLong.empty(), OptionalLong.empty());
+    }
+    return new Counts(
+        sectors.isPresent()
+            ? OptionalLong.of(sectors.getAsLong() * SECTOR_BYTES)
+            : OptionalLong.empty(),
+        // Zero flushes means that the disk has no cache or that its driver does not count them.
+        flushes.orElse(0) == 0 ? OptionalLong.empty() : flushes);
+  }
+}

@@ -1,0 +1,50 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Waits for a contender, and throws {@link ContenderFailure} on timeout.
+ *
+ * @param contender the contender's name
+ * @param check throws to abort the wait
+ * @param nanos the clock
+ */
+record ConditionPoller(String contender, Runnable check, LongSupplier nanos) {
+
+  void until(String timeoutMessage, long nanosMax, BooleanSupplier condition) {
+    long begin = nanos.getAsLong();
+    while (!condition.getAsBoolean()) {
+      check.run();
+      if (nanos.getAsLong() - begin > nanosMax) {
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(nanosMax);
+        throw new ContenderFailure(contender + ": " + timeoutMessage + " within " + seconds + " s");
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(5);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted while waiting", e);
+      }
+    }
+  }
+
+  /**
+   * Waits for a replica to catch up, as long as it makes progress. Large commands on busy cores can
+   * leave it minutes behind.
+   *
+   * @param stallNanosMax the maximum time without progress
+   */
+  void untilApplied(String replica, LongSupplier applied, long goal, long stallNanosMax) {
+    for (long at = applied.getAsLong(); at < goal; at = applied.getAsLong()) {
+      long reached = at;
+      until(
+          replica + " applied " + at + " of " + goal + " entries and made no progress",
+          stallNanosMax,
+          () -> applied.getAsLong() > reached);
+    }
+  }
+}

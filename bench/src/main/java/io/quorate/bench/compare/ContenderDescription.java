@@ -1,0 +1,23 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The configuration of a contender, as the report shows it.
+ *
+ * @param durability the failures that an acknowledged command survives
+ * @param settings the versions, timeouts and changed defaults that a reader needs to judge the
+ *     results; may be empty
+ * @param effectiveSettings all effective settings by full key, except per-run values such as
+ *     addresses
+ */
+public record ContenderDescription(
+    String durability, String settings, SortedMap<String, String> effectiveSettings) {
+  /** Describes a contender that cannot list all its settings. */
+  public ContenderDescription(String durability, String settings) {
+    this(durability, settings, new TreeMap<>());
+  }
+}

@@ -1,0 +1,44 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
+/**
+ * System-wide TCP and UDP loopback traffic since boot. Each value is empty if the operating system
+ * does not report it.
+ *
+ * @param packets packets at the interface, including TCP acknowledgements; they do not map
+ *     one-to-one to messages
+ * @param bytes bytes including headers
+ */
+record LoopbackCounters(OptionalLong packets, OptionalLong bytes) {
+  /** Columns after the name: received bytes and packets. On loopback, these equal the sent ones. */
+  private static final int BYTES = 0;
+
+  private static final int PACKETS = 1;
+
+  static LoopbackCounters now() {
+    return of(Path.of("/proc/net/dev"));
+  }
+
+  static LoopbackCounters of(Path statistics) {
+    try {
+      for (String line : Files.readAllLines(statistics)) {
+        String[] parts = line.strip().split(":\\s*", 2);
+        if (parts.length == 2 && parts[0].equals("lo")) {
+          String[] columns = parts[1].split("\\s+");
+          return new LoopbackCounters(
+              OptionalLong.of(Long.parseLong(columns[PACKETS])),
+              OptionalLong.of(Long.parseLong(columns[BYTES])));
+        }
+      }
+    } catch (IOException e) {
+      // This file exists only on Linux.
+    }
+    return new LoopbackCounters(OptionalLong.empty(), OptionalLong.empty());
+  }
+}

@@ -1,0 +1,107 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.node.ClientSettings;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the replicas and clients of a comparison run.
+ *
+ * @param layout where the replicas run
+ * @param durability the failures that an acknowledged command survives
+ * @param reads the read consistency: {@code linearizable}, {@code lease}, {@code bounded:MILLIS} or
+ *     {@code local}
+ * @param callers how the clients wait for results
+ */
+public record RunMode(Layout layout, Durability durability, String reads, Callers callers) {
+  private static final String BOUNDED = "bounded:";
+
+  /** In-process replicas, fsync and linearizable reads. */
+  public static final RunMode DEFAULT = new RunMode(Layout.LOCAL, Durability.FSYNC, "linearizable");
+
+  /** Where the replicas run. */
+  public enum Layout {
+    /** In the same process as the load generator. */
+    LOCAL,
+    /** One process per replica. */
+    PROCESS
+  }
+
+  /** The failures that an acknowledged command survives. */
+  public enum Durability {
+    /** Survives a power failure of all machines. */
+    FSYNC,
+    /** Survives a crash of all processes, but not a power failure, which loses the page cache. */
+    OS
+  }
+
+  /** How the clients wait for results. */
+  public enum Callers {
+    /** A callback on the client's default executor sends the next call. */
+    CALLBACK,
+    /** Each client is a virtual thread that blocks in {@code join()}. */
+    BLOCKING,
+    /** A callback on {@link ClientSettings#DIRECT} sends the next call. */
+    DIRECT
+  }
+
+  /** Validates the read consistency. */
+  public RunMode {
+    parse(reads);
+  }
+
+  /** Creates a mode with the default callbacks. */
+  public RunMode(Layout layout, Durability durability, String reads) {
+    this(layout, durability, reads, Callers.CALLBACK);
+  }
+
+  ClientSettings clientSettings() {
+    return callers == Callers.DIRECT
+        ? ClientSettings.DEFAULT.withCallbacks(ClientSettings.DIRECT)
+        : ClientSettings.DEFAULT;
+  }
+
+  /** Returns the read consistency for Quorate's backends. */
+  ReadConsistency consistency() {
+    return parse(reads);
+  }
+
+  /** Returns true if a read must reflect every write acknowledged before it started. */
+  boolean readsAreLinearizable() {
+    return parse(reads) instanceof ReadConsistency.Linearizable
+        || parse(reads) instanceof ReadConsistency.Lease;
+  }
+
+  private static ReadConsistency parse(String text) {
+    return switch (text) {
+      case "linearizable" -> ReadConsistency.LINEARIZABLE;
+      case "lease" -> ReadConsistency.LEASE;
+      case "local" -> ReadConsistency.local(0);
+      default -> bounded(text);
+    };
+  }
+
+  private static ReadConsistency bounded(String text) {
+    if (!text.startsWith(BOUNDED)) {
+      throw refusal(text, null);
+    }
+    try {
+      return ReadConsistency.bounded(
+          Duration.ofMillis(Long.parseLong(text.substring(BOUNDED.length()))));
+    } catch (IllegalArgumentException e) {
+      throw refusal(text, e);
+    }
+  }
+
+  private static IllegalArgumentException refusal(String text, @Nullable Throwable cause) {
+    return new IllegalArgumentException(
+        "--consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local,"
+            + " was \""
+            + text
+            + "\"",
+        cause);
+  }
+}

@@ -1,0 +1,106 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+
+/**
+ * The results of one run of one contender.
+ *
+ * @param description the configuration of the contender
+ * @param calls throughput and latency as the clients saw them
+ * @param fault a description of the injected fault
+ * @param counts the replicas' counters over the measurement period
+ * @param leaderChanges new epochs in the measurement period; empty if replicas do not report epochs
+ * @param perSecondBeforeFault calls completed per second before the fault
+ * @param putsPerBatch objects written per proposed batch before the fault
+ * @param prices the object store's request prices
+ * @param verdict the result of the history check
+ * @param costs resource usage over the measurement period
+ * @param warmedUp false if the automatic warm-up did not reach a steady state
+ */
+public record RunResult(
+    String contender,
+    ContenderDescription description,
+    CallStatistics calls,
+    String fault,
+    SortedMap<String, Long> counts,
+    OptionalLong leaderChanges,
+    double perSecondBeforeFault,
+    double putsPerBatch,
+    Prices prices,
+    HistoryVerdict verdict,
+    ResourceUsage costs,
+    boolean warmedUp) {
+  /** The value of {@code fault} if none was injected. */
+  public static final String NO_FAULT = "none";
+
+  /** Returns a counter's value per thousand completed calls. */
+  public double perThousand(String counter) {
+    return calls.perCall(counts.getOrDefault(counter, 0L) * 1000.0);
+  }
+
+  /** Returns true if the contender keeps its log in an object store. */
+  public boolean usesObjectStore() {
+    return Prices.writes(counts) + Prices.reads(counts) > 0;
+  }
+
+  /** Returns the object store requests per thousand completed calls. */
+  public double objectRequestsPerThousand() {
+    return calls.perCall((Prices.writes(counts) + Prices.reads(counts)) * 1000.0);
+  }
+
+  /** Returns the request cost per million completed calls at this load. */
+  public double dollarsPerMillion() {
+    return calls.perCall(prices.dollars(counts) * 1e6);
+  }
+
+  /** Returns the system-wide bytes written to disk per completed call, if available. */
+  public OptionalDouble diskBytesPerCommand() {
+    return perCommand(costs.diskBytes());
+  }
+
+  /** Returns the system-wide disk flushes per thousand completed calls, if available. */
+  public OptionalDouble diskFlushesPerThousand() {
+    return times(perCommand(costs.diskFlushes()), 1000);
+  }
+
+  /** Returns the system-wide loopback packets per thousand completed calls, if available. */
+  public OptionalDouble loopbackPacketsPerThousand() {
+    return times(perCommand(costs.loopbackPackets()), 1000);
+  }
+
+  /** Returns the system-wide loopback bytes per completed call, if available. */
+  public OptionalDouble loopbackBytesPerCommand() {
+    return perCommand(costs.loopbackBytes());
+  }
+
+  /**
+   * Returns the bytes allocated per completed call, or empty if replicas run in separate processes.
+   */
+  public OptionalDouble allocatedBytesPerCommand() {
+    return perCommand(costs.allocatedBytes());
+  }
+
+  private OptionalDouble perCommand(OptionalLong bytes) {
+    return bytes.isEmpty() || calls.answered() == 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(calls.perCall((double) bytes.getAsLong()));
+  }
+
+  private static OptionalDouble times(OptionalDouble value, double factor) {
+    return value.isEmpty() ? value : OptionalDouble.of(value.getAsDouble() * factor);
+  }
+
+  /** Returns the CPU seconds of all replicas and the load generator per million completed calls. */
+  public double cpuSecondsPerMillion() {
+    return calls.perCall(costs.cpuNanos() / 1e9 * 1e6);
+  }
+
+  /** Returns the calls completed per second while there was no fault. */
+  public double steadyPerSecond() {
+    return fault.equals(NO_FAULT) ? calls.perSecond() : perSecondBeforeFault;
+  }
+}

@@ -1,0 +1,184 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run on one group: warm-up, measurement with a fault halfway through, and the history check.
+ */
+final class Trial {
+  private static final int RECOVERY_SECONDS_MAX = 30;
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  /** Duration of a temporary fault, unless the run ends sooner. */
+  private static final Duration FAULT_MAX = Duration.ofSeconds(5);
+
+  private final String contender;
+  private final CompareOptions options;
+  private final ContenderGroup group;
+  private final Comparison.Progress progress;
+  private volatile @Nullable Workload workload;
+
+  Trial(
+      String contender,
+      CompareOptions options,
+      ContenderGroup group,
+      Comparison.Progress progress) {
+    this.contender = contender;
+    this.options = options;
+    this.group = group;
+    this.progress = progress;
+  }
+
+  /** Waits for a leader and starts the load. */
+  void start() {
+    progress.phase(contender, "the leader is " + group.awaitLeader());
+    workload = new Workload(options, group.target(), group.driver(options));
+    workload().start();
+  }
+
+  private Workload workload() {
+    return Objects.requireNonNull(workload, "the trial has not started");
+  }
+
+  void warmUp(Duration duration) throws InterruptedException {
+    load("warming up", duration, Duration.ZERO);
+  }
+
+  /** Runs the load until it is steady. Returns false if the time limit is reached first. */
+  boolean warmUpUntilSteady(int secondsMax) throws InterruptedException {
+    SteadyStateDetector detector = new SteadyStateDetector();
+    for (int remaining = secondsMax; ; remaining--) {
+      detector.sample(workload().answered(), group.compileMillis());
+      if (detector.isSteady() || remaining == 0) {
+        return detector.isSteady();
+      }
+      load("warming up", SECOND, Duration.ofSeconds(remaining - 1L));
+    }
+  }
+
+  /**
+   * Measures the load, then stops it and checks the history.
+   *
+   * @param warmedUp false if the warm-up did not reach a steady state
+   */
+  RunResult measure(Duration duration, boolean warmedUp) throws InterruptedException {
+    Workload load = workload();
+    long epochBefore = group.epoch();
+    SortedMap<String, Long> before = group.counters();
+    ResourceUsage.Meter meter =
+        new ResourceUsage.Meter(
+            group::cpuNanos, group.isInProcess(), options.deployment().dataDirectory());
+    long start = System.nanoTime();
+    load.measure(true);
+    Duration half = duration.dividedBy(2);
+    load("measuring", half, half);
+    double rateBefore = load.measured() * 1e9 / (System.nanoTime() - start);
+    // Query the replicas before the fault, because a query right after it would lengthen the gap.
+    double putsPerBatch = putsPerBatch(countsSince(before));
+    String fault = runWithFault(half);
+    load.measure(false);
+    long measuredNanos = System.nanoTime() - start;
+    Timeline timeline = load.timeline();
+    ResourceUsage usage = meter.read();
+    SortedMap<String, Long> counts = countsSince(before);
+    OptionalLong leaderChanges = epochsSince(epochBefore);
+    progress.phase(contender, "checking the history");
+    HistoryVerdict verdict = load.stopAndVerify(group);
+    return new RunResult(
+        contender,
+        group.describe(),
+        load.statistics(measuredNanos, timeline),
+        fault,
+        counts,
+        leaderChanges,
+        rateBefore,
+        putsPerBatch,
+        options.store().prices(),
+        verdict,
+        usage,
+        warmedUp);
+  }
+
+  /**
+   * Injects the fault, if any, and runs the load until responses resume. Returns the fault's
+   * description.
+   */
+  private String runWithFault(Duration duration) throws InterruptedException {
+    String fault = RunResult.NO_FAULT;
+    if (options.fault() != CompareOptions.Fault.NONE) {
+      workload().startGapTracking();
+      fault = group.injectFault(options.fault());
+      progress.phase(contender, fault);
+    }
+    Duration remaining = duration;
+    if (options.fault().heals()) {
+      Duration faulty = Collections.min(List.of(duration, FAULT_MAX));
+      remaining = Collections.max(List.of(duration.minus(faulty), SECOND));
+      load("measuring", faulty, remaining);
+      progress.phase(contender, group.heal());
+    }
+    load("measuring", remaining, Duration.ZERO);
+    for (int i = 0; i < 4 * RECOVERY_SECONDS_MAX && workload().awaitsRecovery(); i++) {
+      load("waiting for recovery", SECOND.dividedBy(4), Duration.ZERO);
+    }
+    return fault;
+  }
+
+  /** Runs the load and reports progress every second. The remaining time includes {@code after}. */
+  private void load(String phase, Duration length, Duration after) throws InterruptedException {
+    long end = System.nanoTime() + length.toNanos();
+    for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
+      long start = System.nanoTime();
+      long before = workload().answered();
+      TimeUnit.NANOSECONDS.sleep(Math.min(left, SECOND.toNanos()));
+      group.check();
+      workload().check();
+      long now = System.nanoTime();
+      progress.second(
+          contender,
+          phase,
+          after.plusNanos(Math.max(0, end - now + 500_000_000)).toSeconds(),
+          Math.round((workload().answered() - before) * 1e9 / (now - start)));
+    }
+  }
+
+  private static double putsPerBatch(SortedMap<String, Long> counts) {
+    long batches = counts.getOrDefault("batches_proposed", 0L);
+    return batches == 0 ? 0 : (double) Prices.writes(counts) / batches;
+  }
+
+  /** Returns the number of new epochs, or empty if either epoch is 0 (not reported). */
+  private OptionalLong epochsSince(long before) {
+    long after = group.epoch();
+    return before == 0 || after == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, after - before));
+  }
+
+  private SortedMap<String, Long> countsSince(SortedMap<String, Long> before) {
+    SortedMap<String, Long> counts = new TreeMap<>(group.counters());
+    counts.replaceAll((name, count) -> count - before.getOrDefault(name, 0L));
+    return counts;
+  }
+
+  /** Stops the load and the group. May be called from any thread. */
+  void stop() {
+    try (group) {
+      if (workload != null) {
+        workload().stop(Duration.ofSeconds(5));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

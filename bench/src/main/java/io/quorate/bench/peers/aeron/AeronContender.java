@@ -1,0 +1,221 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.peers.aeron;
+
+import io.aeron.archive.Archive;
+import io.aeron.archive.ArchiveThreadingMode;
+import io.aeron.archive.client.AeronArchive;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.quorate.bench.compare.Contender;
+import io.quorate.bench.compare.ContenderDescription;
+import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.GroupSetup;
+import io.quorate.bench.compare.LoadClient;
+import io.quorate.bench.compare.Replica;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.ErrorHandler;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.NoOpLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Aeron Cluster over UDP on loopback, with its log in the Aeron archive.
+ *
+ * <p>Two settings differ from the defaults. With {@code --durability fsync}, the archive, catalog
+ * and cluster use file sync level 1, because level 0 never syncs. Each replica is limited to three
+ * threads plus the driver's, because all replicas share the machine.
+ */
+public final class AeronContender implements Contender {
+  static final Logger LOG = LoggerFactory.getLogger(AeronContender.class);
+
+  /** Only logs errors. The comparison sees them as failed calls and stopped replicas. */
+  static final ErrorHandler QUIET = error -> LOG.debug("Aeron error", error);
+
+  /**
+   * Messages are limited to an eighth of the term length, which fits the largest command and the
+   * diary.
+   */
+  static final String CLIENT_CHANNEL = "aeron:udp?term-length=16m";
+
+  private static final String ANY_PORT = "aeron:udp?endpoint=127.0.0.1:0";
+  private static final String IPC_CHANNEL = "aeron:ipc?term-length=64k";
+  private static final Path MEMORY = Path.of("/dev/shm");
+
+  /** Ports for consensus, log, catch-up and archive. The main port is for ingress. */
+  private static final int EXTRA_PORTS = 4;
+
+  private static final int ARCHIVE_PORT = 3;
+
+  /** Called by reflection, in the library's class loader. */
+  public AeronContender() {}
+
+  @Override
+  public int extraPorts() {
+    return EXTRA_PORTS;
+  }
+
+  @Override
+  public ContenderDescription describe(GroupSetup setup) {
+    return new ContenderDescription(
+        setup.durability() + " (file sync level " + syncLevel(setup) + ")",
+        "Aeron Cluster "
+            + Contender.version(ConsensusModule.class)
+            + ", file sync level "
+            + syncLevel(setup)
+            + " of archive, catalog and cluster (0 is its default), leader heartbeat timeout "
+            + TimeUnit.NANOSECONDS.toSeconds(
+                ConsensusModule.Configuration.LEADER_HEARTBEAT_TIMEOUT_DEFAULT_NS)
+            + " s (its default), driver and archive with one shared thread each, back-off idle"
+            + " strategies, linearizable reads through the log, one client without retries");
+  }
+
+  private static int syncLevel(GroupSetup setup) {
+    return setup.synced() ? 1 : 0;
+  }
+
+  @Override
+  public Replica start(GroupSetup setup, int node) {
+    requireAddOpens();
+    String driver = driverDirectory(setup, "n" + node);
+    File directory = Path.of(setup.directory(), "n" + node).toFile();
+    CounterService service = new CounterService(setup.machine());
+    AeronReplica replica = new AeronReplica(service);
+    try {
+      replica.driver(MediaDriver.launch(driver(driver)));
+      replica.part(Archive.launch(archive(setup, node, driver, directory)));
+      replica.part(ConsensusModule.launch(consensus(setup, node, driver, directory)));
+      replica.part(
+          ClusteredServiceContainer.launch(
+              new ClusteredServiceContainer.Context()
+                  .aeronDirectoryName(driver)
+                  .archiveContext(archiveClient(driver))
+                  .clusterDir(new File(directory, "cluster"))
+                  .clusteredService(service)
+                  .errorHandler(QUIET)
+                  .terminationHook(() -> {})));
+      return replica;
+    } catch (RuntimeException e) {
+      replica.abort().join();
+      throw new ContenderFailure("Aeron replica n" + node + " cannot start: " + e, e);
+    }
+  }
+
+  /** Configures a driver. Each replica and the client has its own, as on separate machines. */
+  static MediaDriver.Context driver(String directory) {
+    return new MediaDriver.Context()
+        .aeronDirectoryName(directory)
+        .threadingMode(ThreadingMode.SHARED)
+        .termBufferSparseFile(true)
+        .spiesSimulateConnection(true)
+        .dirDeleteOnStart(true)
+        .dirDeleteOnShutdown(true)
+        .errorHandler(QUIET);
+  }
+
+  private static Archive.Context archive(
+      GroupSetup setup, int node, String driver, File directory) {
+    return new Archive.Context()
+        .aeronDirectoryName(driver)
+        .archiveDir(new File(directory, "archive"))
+        .controlChannel(
+            "aeron:udp?endpoint=" + address(setup.extraPorts().get(node - 1).get(ARCHIVE_PORT)))
+        .localControlChannel(IPC_CHANNEL)
+        .replicationChannel(ANY_PORT)
+        .recordingEventsEnabled(false)
+        .threadingMode(ArchiveThreadingMode.SHARED)
+        .fileSyncLevel(syncLevel(setup))
+        .catalogFileSyncLevel(syncLevel(setup))
+        .errorHandler(QUIET);
+  }
+
+  private static AeronArchive.Context archiveClient(String driver) {
+    return new AeronArchive.Context()
+        .aeronDirectoryName(driver)
+        .lock(NoOpLock.INSTANCE)
+        .controlRequestChannel(IPC_CHANNEL)
+        .controlResponseChannel(IPC_CHANNEL);
+  }
+
+  private static ConsensusModule.Context consensus(
+      GroupSetup setup, int node, String driver, File directory) {
+    return new ConsensusModule.Context()
+        .aeronDirectoryName(driver)
+        .archiveContext(archiveClient(driver))
+        .clusterDir(new File(directory, "cluster"))
+        .clusterMemberId(node - 1)
+        .clusterMembers(members(setup))
+        .ingressChannel(CLIENT_CHANNEL)
+        .replicationChannel(ANY_PORT)
+        .fileSyncLevel(syncLevel(setup))
+        .errorHandler(QUIET)
+        .terminationHook(() -> {});
+  }
+
+  /** Formats the members as {@code id,ingress,consensus,log,catchup,archive|…}. */
+  private static String members(GroupSetup setup) {
+    List<String> members = new ArrayList<>();
+    for (int i = 0; i < setup.ports().size(); i++) {
+      List<String> member = new ArrayList<>(List.of("" + i, address(setup.ports().get(i))));
+      setup.extraPorts().get(i).forEach(port -> member.add(address(port)));
+      members.add(String.join(",", member));
+    }
+    return String.join("|", members);
+  }
+
+  /** Formats the ingress endpoints as {@code 0=127.0.0.1:7101,1=…}. */
+  static String ingressEndpoints(GroupSetup setup) {
+    List<String> endpoints = new ArrayList<>();
+    for (String address : setup.addresses()) {
+      endpoints.add(endpoints.size() + "=" + address);
+    }
+    return String.join(",", endpoints);
+  }
+
+  private static String address(int port) {
+    return "127.0.0.1:" + port;
+  }
+
+  @Override
+  public LoadClient connect(GroupSetup setup) {
+    requireAddOpens();
+    return new AeronLoadClient(setup);
+  }
+
+  /** Checks for the JVM flag that Aeron's Agrona library needs for memory access. */
+  private static void requireAddOpens() {
+    if (!Object.class.getModule().isOpen("jdk.internal.misc", AeronContender.class.getModule())) {
+      throw new ContenderFailure(
+          "Aeron needs a JVM with --add-opens java.base/jdk.internal.misc=ALL-UNNAMED. Add this"
+              + " flag, or use the ./quorate launcher");
+    }
+  }
+
+  /**
+   * Returns the directory for a driver's buffers. Prefers shared memory, as Aeron does by default,
+   * to avoid extra disk writes.
+   */
+  static String driverDirectory(GroupSetup setup, String name) {
+    Path directory = Path.of(setup.directory());
+    return Files.isWritable(MEMORY)
+        ? MEMORY.resolve(directory.getFileName() + "-" + name).toString()
+        : directory.resolve("driver-" + name).toString();
+  }
+
+  /** Deletes the driver directories that killed processes left in shared memory. */
+  @Override
+  public void cleanUp(GroupSetup setup) {
+    for (int node = 1; node <= setup.ports().size(); node++) {
+      IoUtil.delete(new File(driverDirectory(setup, "n" + node)), true);
+    }
+    IoUtil.delete(new File(driverDirectory(setup, "client")), true);
+  }
+}

@@ -1,0 +1,127 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.peers.jraft;
+
+import com.alipay.remoting.CustomSerializerManager;
+import com.alipay.remoting.log.BoltLoggerFactory;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import io.quorate.bench.compare.Contender;
+import io.quorate.bench.compare.ContenderDescription;
+import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.GroupSetup;
+import io.quorate.bench.compare.LoadClient;
+import io.quorate.bench.compare.Replica;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * SOFAJRaft with its own RPC (Bolt) and its RocksDB log, which syncs by default.
+ *
+ * <p>Three things differ from the defaults. The RPC server's queue is longer, because it would
+ * reject calls with a thousand outstanding. Calls are sent as plain bytes. RocksDB is the version
+ * that Quorate uses.
+ */
+public final class JraftContender implements Contender {
+  private static final String QUEUE = "bolt.tp.queue";
+  private static final int QUEUE_CALLS_MAX = 16_384;
+
+  static {
+    muteBolt();
+    System.setProperty(QUEUE, Integer.toString(QUEUE_CALLS_MAX));
+    CustomSerializerManager.registerCustomSerializer(
+        RpcMessage.class.getName(), new MessageSerializer());
+  }
+
+  /** Stops Bolt from creating log files in the home directory, and hides its notice about that. */
+  private static void muteBolt() {
+    System.setProperty("sofa.middleware.log.disable", "true");
+    System.setProperty("sofa.middleware.log.internal.level", "ERROR");
+    PrintStream out = System.out;
+    PrintStream err = System.err;
+    PrintStream discard =
+        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    System.setOut(discard);
+    System.setErr(discard);
+    try {
+      BoltLoggerFactory.getLogger(JraftContender.class).debug("muted");
+    } finally {
+      System.setOut(out);
+      System.setErr(err);
+    }
+  }
+
+  /** Called by reflection, in the library's class loader. */
+  public JraftContender() {}
+
+  @Override
+  public ContenderDescription describe(GroupSetup setup) {
+    return new ContenderDescription(
+        setup.durability(),
+        "SOFAJRaft "
+            + Contender.version(Node.class)
+            + ", election timeout "
+            + new NodeOptions().getElectionTimeoutMs()
+            + " ms (its default), linearizable reads by read index, RPC queue of "
+            + QUEUE_CALLS_MAX
+            + " calls (600 by default), same RocksDB version as Quorate, no retries of"
+            + " indeterminate calls");
+  }
+
+  @Override
+  public Replica start(GroupSetup setup, int node) {
+    Path directory = Path.of(setup.directory(), "n" + node);
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot create " + directory, e);
+    }
+    CounterStateMachine machine = new CounterStateMachine(setup.machine());
+    NodeOptions options = new NodeOptions();
+    options.setFsm(machine);
+    options.setLogUri(directory.resolve("log").toString());
+    options.setRaftMetaUri(directory.resolve("meta").toString());
+    options.getRaftOptions().setSync(setup.synced());
+    options.setInitialConf(new Configuration(peers(setup)));
+    RaftGroupService service =
+        new RaftGroupService(group(setup), peers(setup).get(node - 1), options);
+    service.getRpcServer().registerProcessor(new RequestProcessor(service::getRaftNode, machine));
+    Node raft = service.start();
+    if (raft == null) {
+      throw new ContenderFailure("SOFAJRaft replica n" + node + " cannot start");
+    }
+    return new JraftReplica(service, raft, machine);
+  }
+
+  /**
+   * Returns a unique group name for each run, because SOFAJRaft's node registry is process-wide.
+   */
+  private static String group(GroupSetup setup) {
+    return "compare" + Integer.toHexString(setup.directory().hashCode());
+  }
+
+  private static List<PeerId> peers(GroupSetup setup) {
+    return setup.addresses().stream().map(PeerId::parsePeer).toList();
+  }
+
+  @Override
+  public LoadClient connect(GroupSetup setup) {
+    RpcClient client = RpcFactoryHelper.rpcFactory().createRpcClient();
+    client.init(new RpcOptions());
+    List<Endpoint> members = peers(setup).stream().map(PeerId::getEndpoint).toList();
+    return new JraftLoadClient(client, members);
+  }
+}

@@ -1,0 +1,107 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.peers.ratis;
+
+import io.quorate.bench.compare.Contender;
+import io.quorate.bench.compare.ContenderDescription;
+import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.GroupSetup;
+import io.quorate.bench.compare.LoadClient;
+import io.quorate.bench.compare.Replica;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+
+/**
+ * Apache Ratis with its own gRPC transport and segmented log, which syncs by default.
+ *
+ * <p>Two settings differ from the defaults. Reads are linearizable, and the client allows as many
+ * outstanding calls as the load needs. By default, it blocks beyond 100.
+ */
+public final class RatisContender implements Contender {
+  private static final int OUTSTANDING_DEFAULT = 100;
+
+  /** The console logger of Ratis's gRPC. A strong reference keeps its level from being lost. */
+  private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty");
+
+  /** Called by reflection, in the library's class loader. */
+  public RatisContender() {
+    GRPC_LOGGER.setLevel(Level.OFF);
+  }
+
+  @Override
+  public ContenderDescription describe(GroupSetup setup) {
+    return new ContenderDescription(
+        setup.durability(),
+        "Apache Ratis "
+            + Contender.version(RaftServer.class)
+            + ", election timeout 150 to 300 ms (its default), linearizable reads by read index,"
+            + " outstanding requests at most "
+            + outstanding(setup)
+            + " (100 by default), retries deduplicated by its retry cache");
+  }
+
+  private static int outstanding(GroupSetup setup) {
+    return Math.max(OUTSTANDING_DEFAULT, setup.clients() + setup.clients() / 4);
+  }
+
+  @Override
+  public Replica start(GroupSetup setup, int node) {
+    RaftProperties properties = new RaftProperties();
+    GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
+    GrpcConfigKeys.Server.setPort(properties, setup.ports().get(node - 1));
+    File directory = Path.of(setup.directory(), "n" + node).toFile();
+    RaftServerConfigKeys.setStorageDir(properties, List.of(directory));
+    RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+    RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !setup.synced());
+    CounterStateMachine machine = new CounterStateMachine(setup.machine());
+    RaftGroup group = group(setup);
+    try {
+      RaftServer server =
+          RaftServer.newBuilder()
+              .setServerId(RaftPeerId.valueOf("n" + node))
+              .setGroup(group)
+              .setStateMachine(machine)
+              .setProperties(properties)
+              .build();
+      server.start();
+      return new RatisReplica(server, group.getGroupId(), machine);
+    } catch (IOException e) {
+      throw new ContenderFailure("Ratis replica n" + node + " cannot start: " + e, e);
+    }
+  }
+
+  @Override
+  public LoadClient connect(GroupSetup setup) {
+    RaftProperties properties = new RaftProperties();
+    RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, outstanding(setup));
+    return new RatisLoadClient(
+        RaftClient.newBuilder().setProperties(properties).setRaftGroup(group(setup)).build());
+  }
+
+  private static RaftGroup group(GroupSetup setup) {
+    List<RaftPeer> peers = new ArrayList<>();
+    for (String address : setup.addresses()) {
+      peers.add(RaftPeer.newBuilder().setId("n" + (peers.size() + 1)).setAddress(address).build());
+    }
+    // The directory makes the ID unique among the runs in this process.
+    UUID id = UUID.nameUUIDFromBytes(setup.directory().getBytes(StandardCharsets.UTF_8));
+    return RaftGroup.valueOf(RaftGroupId.valueOf(id), peers);
+  }
+}

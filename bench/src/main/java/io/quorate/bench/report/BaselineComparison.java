@@ -1,0 +1,281 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.report.Metric.Direction;
+import io.quorate.bench.report.Metric.NoiseThreshold;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The changes since a baseline comparison. Each metric defines its own noise threshold ({@link
+ * Metric#withinNoise}). Only changes classified as worse are regressions.
+ *
+ * @param created when the baseline was recorded
+ * @param sameMachine whether both comparisons ran on matching hardware
+ * @param differences the options that differ; if there are any, no change counts as a regression
+ * @param changes the changes per contender and metric, in table order
+ */
+record BaselineComparison(
+    String created, boolean sameMachine, List<String> differences, List<Change> changes) {
+  /** The options that may differ from the baseline. */
+  private static final List<String> MAY_DIFFER = List.of("repeat", "backends", "seed");
+
+  private static final List<String> HARDWARE_KEYS = List.of("cores", "cpu", "memoryBytes");
+
+  /**
+   * The classification of a change. Only metrics that can fail the comparison are better or worse.
+   */
+  enum Kind {
+    NOISE("within noise"),
+    BETTER("better"),
+    WORSE("WORSE"),
+    HIGHER("higher (informational)"),
+    LOWER("lower (informational)");
+
+    private final String words;
+
+    Kind(String words) {
+      this.words = words;
+    }
+
+    String words() {
+      return words;
+    }
+  }
+
+  /** The old and new values of a contender's metric, each with median, min and max. */
+  record Change(
+      String point, String contender, Metric metric, JsonNode was, JsonNode is, Kind kind) {
+    /**
+     * Formats the change as a percentage of the old value, or as {@code new} if it rose from zero.
+     */
+    String percent() {
+      double before = was.get("median").doubleValue();
+      double now = is.get("median").doubleValue();
+      if (before == 0) {
+        return now == 0 ? "±0.0 %" : "new";
+      }
+      double percent = (now - before) / before * 100;
+      BigDecimal rounded = BigDecimal.valueOf(percent).setScale(1, RoundingMode.HALF_EVEN);
+      return (rounded.signum() == 0 ? "±" : percent > 0 ? "+" : "")
+          + ReportFormat.number(rounded)
+          + " %";
+    }
+  }
+
+  /**
+   * Checks that a baseline has the planned options, and at least one of the contenders.
+   *
+   * @throws IllegalArgumentException if it does not
+   */
+  static void check(SavedResults baseline, JsonNode planned) {
+    List<String> different = differences(baseline.root(), planned);
+    if (!different.isEmpty()) {
+      throw new IllegalArgumentException(
+          ("--against: %s was measured with other options (%s). Use the same options, or compare"
+                  + " the files with 'quorate report'")
+              .formatted(baseline.file(), String.join("; ", different)));
+    }
+    List<JsonNode> before = baseline.root().at("/options/backends").valueStream().toList();
+    if (planned.at("/options/backends").valueStream().noneMatch(before::contains)) {
+      throw nothingInCommon(baseline);
+    }
+  }
+
+  private static IllegalArgumentException nothingInCommon(SavedResults baseline) {
+    return new IllegalArgumentException(
+        baseline.file() + " has no results for these contenders and sweep points");
+  }
+
+  private static List<String> differences(JsonNode old, JsonNode now) {
+    SortedMap<String, String> before = options(old);
+    SortedMap<String, String> after = options(now);
+    TreeSet<String> keys = new TreeSet<>(before.keySet());
+    keys.addAll(after.keySet());
+    List<String> different = new ArrayList<>();
+    for (String key : keys) {
+      String was = before.getOrDefault(key, "not set");
+      String is = after.getOrDefault(key, "not set");
+      if (!was.equals(is)) {
+        different.add("%s was %s and is %s".formatted(key, was, is));
+      }
+    }
+    return different;
+  }
+
+  private static SortedMap<String, String> options(JsonNode root) {
+    SortedMap<String, String> options = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> each : root.path("options").properties()) {
+      if (!MAY_DIFFER.contains(each.getKey())) {
+        options.put(each.getKey(), canonical(each.getValue()));
+      }
+    }
+    if (root.has("sweep")) {
+      options.put("sweep", root.get("sweep").toString());
+    }
+    return options;
+  }
+
+  private static String canonical(JsonNode value) {
+    if (value.isObject()) {
+      return value.propertyStream().map(Object::toString).sorted().toList().toString();
+    }
+    return value.isNumber()
+        ? value.decimalValue().stripTrailingZeros().toPlainString()
+        : value.toString();
+  }
+
+  /**
+   * Compares new results with a baseline.
+   *
+   * @throws IllegalArgumentException if they have no contender in common
+   */
+  static BaselineComparison of(SavedResults baseline, JsonNode now) {
+    JsonNode old = baseline.root();
+    List<String> differences = differences(old, now);
+    List<Change> changes = new ArrayList<>();
+    for (JsonNode row : now.get("table")) {
+      String point = row.get("point").textValue();
+      String contender = row.get("contender").textValue();
+      JsonNode before = RunAggregator.find(old.get("table"), point, contender);
+      if (before != null) {
+        int runs = Math.min(row.get("runs").size(), before.get("runs").size());
+        for (Metric metric : Metric.ALL) {
+          JsonNode was = before.get("figures").get(metric.key());
+          JsonNode is = row.get("figures").get(metric.key());
+          if (was != null && is != null) {
+            changes.add(
+                new Change(
+                    point,
+                    contender,
+                    metric,
+                    was,
+                    is,
+                    kind(metric, was, is, runs, differences.isEmpty())));
+          }
+        }
+      }
+    }
+    if (changes.isEmpty()) {
+      throw nothingInCommon(baseline);
+    }
+    boolean same =
+        HARDWARE_KEYS.stream()
+            .allMatch(key -> old.at("/machine/" + key).equals(now.at("/machine/" + key)));
+    return new BaselineComparison(old.get("made").textValue(), same, differences, changes);
+  }
+
+  private static Kind kind(
+      Metric metric, JsonNode was, JsonNode is, int runs, boolean sameOptions) {
+    if (metric.withinNoise(was, is, runs)
+        || (runs >= Metric.RUNS_FOR_RANGES && Estimate.read(was).overlaps(Estimate.read(is)))) {
+      return Kind.NOISE;
+    }
+    boolean more = is.get("median").decimalValue().compareTo(was.get("median").decimalValue()) > 0;
+    if (!metric.gatesRegression() || !sameOptions) {
+      return more ? Kind.HIGHER : Kind.LOWER;
+    }
+    return more == (metric.better() == Direction.MORE) ? Kind.BETTER : Kind.WORSE;
+  }
+
+  /** Returns one sentence for each regression. */
+  List<String> regressions() {
+    List<String> sentences = new ArrayList<>();
+    for (Change change : changes) {
+      if (change.kind == Kind.WORSE) {
+        sentences.add(
+            "%s%s is worse than on %s: %s %s, was %s (%s, beyond noise)."
+                .formatted(
+                    change.contender,
+                    change.point.isEmpty() ? "" : " at " + change.point,
+                    created,
+                    change.metric.title(),
+                    ReportFormat.range(change.is, change.metric.unit()),
+                    ReportFormat.range(change.was, change.metric.unit()),
+                    change.percent()));
+      }
+    }
+    return sentences;
+  }
+
+  /** Summarises regressions by contender, because several metrics often share one cause. */
+  String verdict() {
+    if (!differences.isEmpty()) {
+      return "The options differ ("
+          + String.join("; ", differences)
+          + "), so no change counts as a regression.";
+    }
+    List<String> all = changes.stream().map(Change::contender).distinct().toList();
+    List<String> worse =
+        changes.stream()
+            .filter(change -> change.kind == Kind.WORSE)
+            .map(Change::contender)
+            .distinct()
+            .toList();
+    return worse.isEmpty()
+        ? "No contender got worse."
+        : "%s of %s contenders got worse: %s."
+            .formatted(worse.size(), all.size(), ReportFormat.list(worse));
+  }
+
+  /** Returns a sentence that explains the noise thresholds. */
+  static String noise() {
+    return ("Values are medians with ranges. A change is noise if the ranges or confidence"
+            + " intervals overlap, or if the medians differ by at most %s %%. With fewer than"
+            + " %s runs, the limits are %s.")
+        .formatted(
+            Math.round(Metric.DRIFT * 100),
+            Metric.RUNS_FOR_RANGES,
+            ReportFormat.list(
+                Stream.of(NoiseThreshold.values())
+                    .filter(each -> each != NoiseThreshold.NONE)
+                    .map(NoiseThreshold::words)
+                    .toList()));
+  }
+
+  /** Explains which changes affect the exit status. */
+  static String rule() {
+    return "Only these metrics can cause exit status 1: %s."
+        .formatted(
+            ReportFormat.list(
+                Metric.ALL.stream().filter(Metric::gatesRegression).map(Metric::title).toList()));
+  }
+
+  /** Renders a terminal table of throughput and of every other change beyond noise. */
+  String render() {
+    List<ResultsTable.Line> lines = new ArrayList<>();
+    lines.add(new ResultsTable.Line("since " + created, List.of("before", "after", "change", "")));
+    int quiet = 0;
+    for (Change change : changes) {
+      if (change.kind == Kind.NOISE && !change.metric.key().equals("perSecond")) {
+        quiet++;
+        continue;
+      }
+      String point = change.point.isEmpty() ? "" : " " + change.point;
+      lines.add(
+          new ResultsTable.Line(
+              change.contender + point + ": " + change.metric.title(),
+              List.of(
+                  ReportFormat.range(change.was, change.metric.unit()),
+                  ReportFormat.range(change.is, change.metric.unit()),
+                  change.percent(),
+                  change.kind.words())));
+    }
+    return ResultsTable.text(lines)
+        + "Not shown: %s changes that are within noise.%n".formatted(quiet)
+        + rule()
+        + "\n"
+        + (sameMachine ? "" : "The results come from different machines.\n")
+        + verdict()
+        + "\n";
+  }
+}

@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.SweepRun;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of a comparison in all output formats.
+ *
+ * @param json the content of {@code results.json}
+ * @param page the content of {@code report.html}
+ * @param summary the terminal table of the main metrics, ending with a newline
+ * @param table the terminal table of all metrics, ending with a newline
+ * @param advice the notes and recommendation that follow either table
+ * @param problems descriptions of the failures, if any
+ */
+public record ComparisonReport(
+    String json, String page, String summary, String table, String advice, List<String> problems) {
+  /** Copies the list. */
+  public ComparisonReport {
+    problems = List.copyOf(problems);
+  }
+
+  /**
+   * Evaluates the runs.
+   *
+   * @param disk the replicas' disk, or null if it is unknown
+   * @param baseline the results to compare with, or null
+   * @param created when the comparison ended
+   */
+  public static ComparisonReport of(
+      Sweep sweep,
+      List<SweepRun> runs,
+      @Nullable DiskProfile disk,
+      @Nullable SavedResults baseline,
+      Instant created) {
+    return render(ResultsJson.tree(sweep, runs, disk, created), baseline);
+  }
+
+  /**
+   * Renders saved results.
+   *
+   * @throws IllegalArgumentException if the baseline has none of their contenders
+   */
+  public static ComparisonReport of(SavedResults results, @Nullable SavedResults baseline) {
+    return render(results.root(), baseline);
+  }
+
+  static ComparisonReport render(JsonNode root, @Nullable SavedResults baseline) {
+    List<String> problems = new ArrayList<>();
+    for (JsonNode run : root.get("runs")) {
+      String prefix = run.get("contender").textValue() + ": ";
+      JsonNode history = run.get("history");
+      history.get("problems").forEach(problem -> problems.add(prefix + problem.textValue()));
+      if (!history.get("good").booleanValue() && history.get("problems").isEmpty()) {
+        problems.add(prefix + Findings.violations(history));
+      }
+    }
+    BaselineComparison changes = baseline == null ? null : BaselineComparison.of(baseline, root);
+    String suffix = "";
+    if (changes != null) {
+      problems.addAll(changes.regressions());
+      suffix = "\n" + changes.render();
+    }
+    return new ComparisonReport(
+        ResultsJson.write(root),
+        HtmlReport.of(root, changes),
+        ResultsTable.of(root, false) + suffix,
+        ResultsTable.of(root, true) + suffix,
+        advice(root),
+        problems);
+  }
+
+  private static String advice(JsonNode root) {
+    List<String> lines = new ArrayList<>(ReportNotes.setup(root));
+    ReportNotes.warnings(root).forEach(warning -> lines.add("Warning: " + warning));
+    List<String> recommendation = Recommendation.of(root);
+    if (!recommendation.isEmpty()) {
+      lines.add("\nRecommendation");
+      recommendation.forEach(sentence -> lines.add("  " + sentence));
+    }
+    return String.join("\n", lines) + "\n";
+  }
+
+  /** Returns the output for a terminal. */
+  public String text(boolean verbose) {
+    return (verbose ? table : summary) + "\n" + advice;
+  }
+
+  /**
+   * Validates a baseline before the runs, which can take hours.
+   *
+   * @throws IllegalArgumentException if the baseline is not comparable
+   */
+  public static void check(Sweep sweep, SavedResults baseline) {
+    BaselineComparison.check(baseline, ResultsJson.tree(sweep, List.of(), null, Instant.EPOCH));
+  }
+
+  /** Returns 1 if a check failed or a metric regressed, and 0 otherwise. */
+  public int exitCode() {
+    return problems.isEmpty() ? 0 : 1;
+  }
+
+  /**
+   * Writes {@code report.html}, {@code results.json} and the raw latency histogram of each run, as
+   * {@code <contender>-<run>.hgrm}.
+   */
+  public void write(Path directory, List<SweepRun> runs) throws IOException {
+    Files.createDirectories(directory);
+    Files.writeString(directory.resolve("results.json"), json);
+    Files.writeString(directory.resolve("report.html"), page);
+    for (int i = 0; i < runs.size(); i++) {
+      SweepRun run = runs.get(i);
+      Path file = directory.resolve(run.measured().contender() + "-" + (i + 1) + ".hgrm");
+      try (PrintStream out =
+          new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {
+        run.measured().calls().latencies().outputPercentileDistribution(out, 1e6);
+      }
+    }
+  }
+}

@@ -1,0 +1,123 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.compare.SweepRun;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Computes monthly cost by load, and the break-even loads between contenders. */
+final class CostCurves {
+  /** The loads on the cost curve, in commands per second. */
+  private static final double[] LOADS = {
+    0.1, 0.3, 1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000, 30_000, 100_000
+  };
+
+  private CostCurves() {}
+
+  /** A contender on a number of machines. */
+  private record Line(String contender, boolean store, CostModel dollars) {
+    String name() {
+      return contender
+          + " on "
+          + (dollars.machines() == 1 ? "one machine" : dollars.machines() + " machines");
+    }
+  }
+
+  /** Computes costs from each contender's median run at the point with the highest throughput. */
+  static void fill(ObjectNode costs, ArrayNode table, List<SweepRun> runs) {
+    ArrayNode assumptions = costs.putArray("assumptions");
+    List<Line> lines = new ArrayList<>();
+    String point = Findings.peakPoint(table);
+    for (JsonNode row : table) {
+      if (row.get("point").textValue().equals(point)) {
+        SweepRun run = runs.get(row.get("shown").intValue());
+        if (assumptions.isEmpty() || run.measured().usesObjectStore()) {
+          assumptions.removeAll();
+          CostModel.assumptions(run).forEach(assumptions::add);
+        }
+        lines(run, lines);
+      }
+    }
+    costs.put("point", point);
+    ArrayNode loads = costs.putArray("perSecond");
+    for (double load : LOADS) {
+      loads.add(Metric.rounded(load));
+    }
+    ArrayNode perMonth = costs.putArray("perMonth");
+    for (Line line : lines) {
+      ObjectNode month = perMonth.addObject();
+      month.put("contender", line.contender);
+      month.put("machines", line.dollars.machines());
+      month.put("idle", Metric.rounded(line.dollars.perIdleMonth()));
+      ArrayNode dollars = month.putArray("dollars");
+      for (double load : LOADS) {
+        dollars.add(Metric.rounded(line.dollars.perMonth(load)));
+      }
+    }
+    ArrayNode crossovers = costs.putArray("crossovers");
+    for (Line store : lines) {
+      for (Line other : lines) {
+        if (store.store && !other.store) {
+          crossover(crossovers.addObject(), store, other);
+        }
+      }
+    }
+  }
+
+  /**
+   * Adds a line for the measured group. An object store backend also gets one for a single machine.
+   */
+  private static void lines(SweepRun run, List<Line> lines) {
+    String contender = run.measured().contender();
+    boolean store = run.measured().usesObjectStore();
+    CostModel.of(run)
+        .filter(CostModel::complete)
+        .ifPresent(dollars -> lines.add(new Line(contender, store, dollars)));
+    if (store && run.options().replicas() > 1) {
+      CostModel.of(run, 1).ifPresent(dollars -> lines.add(new Line(contender, true, dollars)));
+    }
+  }
+
+  private static void crossover(ObjectNode node, Line store, Line other) {
+    node.put("contender", store.contender);
+    node.put("machines", store.dollars.machines());
+    node.put("against", other.contender);
+    ArrayNode at = node.putArray("atPerSecond");
+    List<BigDecimal> loads = new ArrayList<>();
+    for (double load : store.dollars.crossovers(other.dollars)) {
+      loads.add(Metric.rounded(load));
+    }
+    loads.forEach(at::add);
+    boolean cheaperIdle = store.dollars.perIdleMonth() < other.dollars.perIdleMonth();
+    node.put("cheaperWhenIdle", cheaperIdle ? store.contender : other.contender);
+    node.put("text", sentence(store, other, loads, cheaperIdle));
+  }
+
+  private static String sentence(
+      Line store, Line other, List<BigDecimal> loads, boolean cheaperIdle) {
+    Line first = cheaperIdle ? store : other;
+    Line second = cheaperIdle ? other : store;
+    String idle =
+        "(idle: %s versus %s per month)"
+            .formatted(
+                ReportFormat.withUnit(Metric.rounded(first.dollars.perIdleMonth()), "$"),
+                ReportFormat.withUnit(Metric.rounded(second.dollars.perIdleMonth()), "$"));
+    if (loads.isEmpty()) {
+      return "%s is cheaper than %s at any load %s.".formatted(first.name(), second.name(), idle);
+    }
+    String text =
+        "Up to a sustained %s commands/s, %s is cheaper than %s %s"
+            .formatted(ReportFormat.number(loads.get(0)), first.name(), second.name(), idle);
+    if (loads.size() == 1) {
+      return text + ". Above that, " + second.contender + " is cheaper.";
+    }
+    return text
+        + ". Above that, %s is cheaper up to %s commands/s."
+            .formatted(second.contender, ReportFormat.number(loads.get(1)));
+  }
+}

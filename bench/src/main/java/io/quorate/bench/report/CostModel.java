@@ -1,0 +1,236 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.typesafe.config.ConfigFactory;
+import io.quorate.bench.compare.Prices;
+import io.quorate.bench.compare.Prices.Hosting;
+import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.SweepRun;
+import io.quorate.s3.S3Config;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * The estimated cost of a contender on rented machines, from list prices. The lab's {@code
+ * chooser.js} and {@code docs/compare.md} use the same formula; a test checks that they agree.
+ * {@link #assumptions} describes the model.
+ *
+ * @param machines number of machines, one per replica
+ * @param fixedPerMonth cost of machines, disks and stored data
+ * @param idlePerMonth cost of requests while idle
+ * @param trafficPerCommand cost of traffic between replicas, or NaN for other libraries
+ * @param storePerCommand cost of data transfer to the object store
+ * @param requestsPerBatch cost of one PUT, or 0 without an object store
+ * @param requestsPerCall cost of object store requests per command or read, as measured
+ * @param lingerSeconds time for which a batch collects commands
+ * @param putLimit maximum PUTs per second, or 0 for no limit
+ * @param writeShare fraction of the measured calls that were commands
+ * @param perSecond measured calls per second
+ */
+record CostModel(
+    int machines,
+    double fixedPerMonth,
+    double idlePerMonth,
+    double trafficPerCommand,
+    double storePerCommand,
+    double requestsPerBatch,
+    double requestsPerCall,
+    double lingerSeconds,
+    int putLimit,
+    double writeShare,
+    double perSecond) {
+
+  static final String PUT_LIMIT_KEY = "quorate.s3.max-puts-per-second";
+
+  /** The bytes sent to each follower per command in addition to the payload, under load. */
+  static final int OVERHEAD_BYTES = 34;
+
+  private static final double HOURS_PER_MONTH = 730;
+  private static final double SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
+  private static final double SLOWEST = 0.01;
+  private static final double FASTEST = 1e6;
+  private static final double STEP = 1.1;
+
+  /**
+   * Estimates the cost of the measured group. Returns empty without hosting prices or completed
+   * calls.
+   */
+  static Optional<CostModel> of(SweepRun run) {
+    return of(run, run.options().replicas());
+  }
+
+  /** Estimates the cost of a group with the given number of replicas. */
+  static Optional<CostModel> of(SweepRun run, int machines) {
+    RunResult measured = run.measured();
+    Prices prices = measured.prices();
+    Hosting hosting = prices.hosting();
+    long answered = measured.calls().answered();
+    if (hosting == null || answered == 0 || run.options().deployment().runningGroup() != null) {
+      return Optional.empty();
+    }
+    boolean store = measured.usesObjectStore();
+    SortedMap<String, Long> counts = measured.counts();
+    double each = hosting.machinePerHour() * HOURS_PER_MONTH;
+    double disk = hosting.volumeGigabytes() * hosting.volumePerGigabyteMonth();
+    double stored = hosting.storedGigabytes() * hosting.storedPerGigabyteMonth();
+    double requests =
+        (Prices.writes(counts) * prices.perMillionWrites()
+                + Prices.reads(counts) * prices.perMillionReads())
+            / 1e6;
+    double gigabytes = (run.options().payloadBytes() + OVERHEAD_BYTES) / 1e9;
+    // The overhead is known only for Quorate's backends, which are those that count their traffic.
+    double sent =
+        machines == 1 || counts.containsKey("peer_bytes_sent")
+            ? (machines - 1) * gigabytes
+            : Double.NaN;
+    Duration poll = S3Config.Timing.defaults().rootPollInterval();
+    return Optional.of(
+        new CostModel(
+            machines,
+            machines * each + (store ? stored : machines * disk),
+            store ? SECONDS_PER_MONTH / poll.toSeconds() * prices.perMillionReads() / 1e6 : 0,
+            sent * hosting.perGigabyteBetweenZones(),
+            store ? gigabytes * prices.perGigabyteUp() : 0,
+            store ? prices.perMillionWrites() / 1e6 : 0,
+            requests / answered,
+            linger(run).toNanos() / 1e9,
+            putLimit(run),
+            1 - run.options().readPercent() / 100.0,
+            measured.steadyPerSecond()));
+  }
+
+  private static int putLimit(SweepRun run) {
+    String limit = run.measured().description().effectiveSettings().get(PUT_LIMIT_KEY);
+    return limit == null ? S3Config.Append.defaults().putsPerSecondMax() : Integer.parseInt(limit);
+  }
+
+  /** Returns the S3 backend's linger time in this run. */
+  static Duration linger(SweepRun run) {
+    String set = run.options().qualifiedSettings().get(Sweep.LINGER_KEY);
+    return set == null
+        ? S3Config.Append.defaults().linger()
+        : ConfigFactory.parseString("linger = " + set).getDuration("linger");
+  }
+
+  /** Returns the cost per million commands if the measured load is sustained. */
+  double perMillionAtThisLoad() {
+    return 1e6
+        * ((fixedPerMonth + idlePerMonth) / SECONDS_PER_MONTH / perSecond
+            + writeShare * (trafficPerCommand + storePerCommand)
+            + requestsPerCall);
+  }
+
+  /** Returns true if all inputs to the cost under load are known. */
+  boolean complete() {
+    return !Double.isNaN(trafficPerCommand);
+  }
+
+  double perIdleMonth() {
+    return fixedPerMonth + idlePerMonth;
+  }
+
+  /**
+   * Returns the monthly cost at a sustained load. Without a PUT limit, assumes that a batch opens
+   * with its first command and collects more for the linger time.
+   */
+  double perMonth(double commandsPerSecond) {
+    double batchesPerSecond =
+        putLimit > 0
+            ? Math.min(commandsPerSecond, putLimit)
+            : commandsPerSecond / (1 + commandsPerSecond * lingerSeconds);
+    return perIdleMonth()
+        + SECONDS_PER_MONTH
+            * (commandsPerSecond * (trafficPerCommand + storePerCommand)
+                + batchesPerSecond * requestsPerBatch);
+  }
+
+  /** Returns the break-even loads with another contender, in commands per second. */
+  List<Double> crossovers(CostModel other) {
+    List<Double> found = new ArrayList<>();
+    for (double low = SLOWEST; low < FASTEST; low *= STEP) {
+      if (cheaper(other, low) != cheaper(other, low * STEP)) {
+        found.add(between(other, low, low * STEP));
+      }
+    }
+    return found;
+  }
+
+  /** Returns true if this contender costs less at the given load. */
+  boolean cheaper(CostModel other, double commandsPerSecond) {
+    return perMonth(commandsPerSecond) < other.perMonth(commandsPerSecond);
+  }
+
+  private double between(CostModel other, double from, double to) {
+    double low = from;
+    double high = to;
+    boolean atLow = cheaper(other, low);
+    for (int i = 0; i < 40; i++) {
+      double middle = (low + high) / 2;
+      if (cheaper(other, middle) == atLow) {
+        low = middle;
+      } else {
+        high = middle;
+      }
+    }
+    return high;
+  }
+
+  /** Describes the assumptions for the report. */
+  static List<String> assumptions(SweepRun run) {
+    if (run.options().deployment().runningGroup() != null) {
+      return List.of(
+          "The machines and disks of a running group are unknown, so they are not priced.");
+    }
+    Prices prices = run.measured().prices();
+    List<String> sentences = new ArrayList<>();
+    sentences.add(
+        "Prices: %s, as of %s (%s).".formatted(prices.name(), prices.date(), prices.source()));
+    Hosting hosting = prices.hosting();
+    if (hosting == null) {
+      sentences.add("The price file has no \"hosting\" object, so only requests are priced.");
+      return sentences;
+    }
+    sentences.add(
+        ("A month has 730 hours. Each replica has its own machine: %s, at $%s per hour. A replica"
+             + " with a local log has %s GB of %s, at $%s per GB-month. A group in an object store"
+             + " has %s GB there, at $%s per GB-month.")
+            .formatted(
+                hosting.machine(),
+                plain(hosting.machinePerHour()),
+                plain(hosting.volumeGigabytes()),
+                hosting.volume(),
+                plain(hosting.volumePerGigabyteMonth()),
+                plain(hosting.storedGigabytes()),
+                plain(hosting.storedPerGigabyteMonth())));
+    sentences.add(
+        ("Each replica is in its own zone. Each follower receives %s bytes per command, at $%s per"
+                + " GB. The traffic of other libraries is unknown. Clients and system disks are not"
+                + " included.")
+            .formatted(
+                run.options().payloadBytes() + OVERHEAD_BYTES,
+                plain(hosting.perGigabyteBetweenZones())));
+    if (run.measured().usesObjectStore()) {
+      sentences.add(
+          (putLimit(run) > 0
+                  ? ("S3 sends one PUT per command up to its limit of %s per second, and batches"
+                          + " commands beyond that.")
+                      .formatted(putLimit(run))
+                  : ("The PUT limit is off, so r commands per second take r / (1 + r × %s) PUTs per"
+                          + " second.")
+                      .formatted(plain(linger(run).toNanos() / 1e9)))
+              + " An idle group sends one GET every "
+              + S3Config.Timing.defaults().rootPollInterval().toSeconds()
+              + " s.");
+    }
+    return sentences;
+  }
+
+  private static String plain(double value) {
+    return Metric.rounded(value).toPlainString();
+  }
+}

@@ -1,0 +1,59 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds an HTML fragment. All text and attribute values are escaped. */
+final class HtmlBuilder {
+  private final StringBuilder out = new StringBuilder();
+  private final List<String> open = new ArrayList<>();
+
+  /** Opens an element. {@code attributes} alternates names and values. */
+  HtmlBuilder open(String element, String... attributes) {
+    out.append('<').append(element);
+    for (int i = 0; i < attributes.length; i += 2) {
+      out.append(' ').append(attributes[i]);
+      out.append("=\"").append(escaped(attributes[i + 1])).append('"');
+    }
+    out.append('>');
+    open.add(element);
+    return this;
+  }
+
+  /** Closes the element that was opened last. */
+  HtmlBuilder close() {
+    out.append("</").append(open.remove(open.size() - 1)).append('>');
+    return this;
+  }
+
+  /** Closes the current element and starts a new line. */
+  HtmlBuilder end() {
+    close();
+    out.append('\n');
+    return this;
+  }
+
+  HtmlBuilder text(String text) {
+    out.append(escaped(text));
+    return this;
+  }
+
+  /** Adds an element that contains only text. */
+  HtmlBuilder leaf(String element, String text, String... attributes) {
+    return open(element, attributes).text(text).close();
+  }
+
+  static String escaped(String text) {
+    return text.replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace(">", "&gt;")
+        .replace("\"", "&quot;");
+  }
+
+  @Override
+  public String toString() {
+    return out.toString();
+  }
+}

@@ -1,0 +1,469 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.compare.CompareOptions.Fault;
+import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.compare.SweepRun;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/**
+ * A metric of a run, shown as one table row. Values are rounded once, when they are written to
+ * {@code results.json}, so all outputs show the same digits.
+ *
+ * @param key the key in {@code results.json}
+ * @param title the title in tables
+ * @param unit {@code ms}, {@code $}, {@code s}, or empty
+ * @param better whether higher or lower is better
+ * @param meaning a one-sentence explanation for new readers
+ * @param noise the expected random variation
+ * @param gatesRegression whether {@code --against} fails if the metric worsens by more than noise
+ * @param value extracts the value from a run, or NaN if the metric does not apply
+ */
+record Metric(
+    String key,
+    String title,
+    String unit,
+    Direction better,
+    String meaning,
+    NoiseThreshold noise,
+    boolean gatesRegression,
+    ToDoubleFunction<SweepRun> value) {
+
+  /**
+   * The difference between two medians that counts as noise, as a fraction of the larger one. It
+   * applies when there are too few runs to judge from their ranges.
+   */
+  enum NoiseThreshold {
+    /** Computed from prices alone, with no random variation. */
+    NONE(0, "computed costs"),
+    /** A mean of all calls of a run. */
+    MEAN(0.1, "throughput"),
+    /** Depends on batching or on other activity on the machine. */
+    COUNTER(0.25, "p50 and counters"),
+    /** Determined by 1% of the calls, or by one election. */
+    TAIL(0.5, "p99 and the gap"),
+    /** Determined by one or a few calls. */
+    EXTREME(0.75, "higher percentiles");
+
+    private final double share;
+    private final String of;
+
+    NoiseThreshold(double share, String of) {
+      this.share = share;
+      this.of = of;
+    }
+
+    /** Returns a description such as {@code 10 % for throughput}. */
+    String words() {
+      return Math.round(share * 100) + " % for " + of;
+    }
+
+    double share() {
+      return share;
+    }
+  }
+
+  /** The direction in which a metric improves. */
+  enum Direction {
+    MORE,
+    LESS,
+    NEITHER
+  }
+
+  /** Minimum number of runs on each side for ranges to indicate noise. */
+  static final int RUNS_FOR_RANGES = 3;
+
+  /** The tolerance that remains with enough runs, for machine drift between comparisons. */
+  static final double DRIFT = 0.05;
+
+  private static final double NONE = Double.NaN;
+  private static final int DIGITS = 3;
+
+  /** All metrics, in table order. */
+  static final List<Metric> ALL =
+      List.of(
+          new Metric(
+              "perSecond",
+              "commands/s",
+              "",
+              Direction.MORE,
+              "Commands and reads completed per second over the whole measurement, including the"
+                  + " fault.",
+              NoiseThreshold.MEAN,
+              true,
+              run -> run.measured().calls().perSecond()),
+          new Metric(
+              "perSecondBeforeFault",
+              "commands/s before the fault",
+              "",
+              Direction.MORE,
+              "Commands and reads completed per second before the fault.",
+              NoiseThreshold.MEAN,
+              true,
+              run ->
+                  run.options().fault() == Fault.NONE
+                      ? NONE
+                      : run.measured().perSecondBeforeFault()),
+          latency("p50Millis", "latency p50", "Median latency.", NoiseThreshold.COUNTER, true, 50),
+          latency(
+              "p99Millis",
+              "latency p99",
+              "99th percentile latency.",
+              NoiseThreshold.TAIL,
+              true,
+              99),
+          latency(
+              "p999Millis",
+              "latency p99.9",
+              "99.9th percentile latency.",
+              NoiseThreshold.EXTREME,
+              false,
+              99.9),
+          new Metric(
+              "maxMillis",
+              "latency max",
+              "ms",
+              Direction.LESS,
+              "Latency of the slowest call.",
+              NoiseThreshold.EXTREME,
+              false,
+              run -> run.measured().calls().maxMillis()),
+          latencyBeforeFault(50, NoiseThreshold.COUNTER),
+          latencyBeforeFault(99, NoiseThreshold.TAIL),
+          new Metric(
+              "gapMillis",
+              "longest gap after the fault",
+              "ms",
+              Direction.LESS,
+              "Longest time after the fault in which no client received a response.",
+              NoiseThreshold.TAIL,
+              true,
+              run ->
+                  run.options().fault() == Fault.NONE
+                      ? NONE
+                      : run.measured().calls().gapNanos() / 1e6),
+          new Metric(
+              "leaderChanges",
+              "leader changes",
+              "",
+              Direction.NEITHER,
+              "New epochs during the measurement, including failed elections. Normally 0 without a"
+                  + " fault, and 1 after a leader failure.",
+              NoiseThreshold.EXTREME,
+              false,
+              run -> {
+                OptionalLong changes = run.measured().leaderChanges();
+                return changes.isPresent() ? changes.getAsLong() : NONE;
+              }),
+          counted(
+              "messagesPerThousand",
+              "messages / 1,000 commands",
+              "Protocol messages that replicas sent each other.",
+              "messages_sent",
+              1),
+          counted(
+              "wireBytesPerCommand",
+              "bytes between replicas / command",
+              "Bytes that replicas sent each other.",
+              "peer_bytes_sent",
+              1000),
+          counted(
+              "syncsPerThousand",
+              "fsyncs / 1,000 commands",
+              "Log syncs, summed over all replicas.",
+              "log_syncs",
+              1),
+          stored(
+              "requestsPerThousand",
+              "object requests / 1,000 commands",
+              "Billable object store requests.",
+              RunResult::objectRequestsPerThousand),
+          stored(
+              "putsPerBatch",
+              "PUTs / batch",
+              "Objects written per batch of commands, before the fault.",
+              RunResult::putsPerBatch),
+          stored(
+              "requestDollarsPerMillion",
+              "dollars / 1M commands, requests only",
+              "Cost of the object store requests at this load.",
+              RunResult::dollarsPerMillion,
+              "$"),
+          new Metric(
+              "dollarsPerMillion",
+              "dollars / 1M commands, total",
+              "$",
+              Direction.LESS,
+              "Cost of machines, disks, traffic and requests per million commands, if the measured"
+                  + " load is sustained.",
+              NoiseThreshold.MEAN,
+              false,
+              run -> CostModel.of(run).map(CostModel::perMillionAtThisLoad).orElse(NONE)),
+          new Metric(
+              "dollarsPerMonthAt1000",
+              "dollars / month at 1,000/s",
+              "$",
+              Direction.LESS,
+              "Monthly cost at a sustained 1,000 commands per second.",
+              NoiseThreshold.NONE,
+              false,
+              run -> CostModel.of(run).map(model -> model.perMonth(1000)).orElse(NONE)),
+          new Metric(
+              "dollarsPerIdleMonth",
+              "dollars / month, idle",
+              "$",
+              Direction.LESS,
+              "Monthly cost of an idle group.",
+              NoiseThreshold.NONE,
+              false,
+              run -> CostModel.of(run).map(CostModel::perIdleMonth).orElse(NONE)),
+          new Metric(
+              "cpuSecondsPerMillion",
+              "CPU seconds / 1M commands",
+              "s",
+              Direction.LESS,
+              "CPU time of all replicas and of the load generator.",
+              NoiseThreshold.COUNTER,
+              false,
+              run -> isExternal(run) ? NONE : run.measured().cpuSecondsPerMillion()),
+          machineWide(
+              "diskBytesPerCommand",
+              "disk bytes / command, machine-wide",
+              "Bytes written to the replicas' disk by all processes.",
+              run -> run.measured().diskBytesPerCommand()),
+          machineWide(
+              "diskFlushesPerThousand",
+              "disk flushes / 1,000 commands, machine-wide",
+              "Cache flushes of the replicas' disk by all processes. Concurrent syncs can share a"
+                  + " flush.",
+              run -> run.measured().diskFlushesPerThousand()),
+          machineWide(
+              "loopbackPacketsPerThousand",
+              "loopback packets / 1,000 commands, machine-wide",
+              "TCP and UDP loopback packets of all processes, including TCP acknowledgements. A"
+                  + " packet can carry several messages.",
+              run -> run.measured().loopbackPacketsPerThousand()),
+          machineWide(
+              "loopbackBytesPerCommand",
+              "loopback bytes / command, machine-wide",
+              "Size of the loopback packets, including headers.",
+              run -> run.measured().loopbackBytesPerCommand()),
+          counted(
+              "allocatedBytesPerCommand",
+              "bytes allocated / command",
+              "Bytes allocated on the heap by all replicas and the load generator.",
+              run -> run.measured().allocatedBytesPerCommand()),
+          new Metric(
+              "cpuPercentOfOthers",
+              "% of CPU used by other processes",
+              "",
+              Direction.NEITHER,
+              "Share of the machine's CPU capacity that other processes used.",
+              NoiseThreshold.EXTREME,
+              false,
+              run -> 100 * run.measured().costs().othersShare().orElse(NONE)),
+          new Metric(
+              "indeterminate",
+              "calls of unknown outcome",
+              "",
+              Direction.NEITHER,
+              "Failed calls that may have taken effect.",
+              NoiseThreshold.EXTREME,
+              false,
+              run -> run.measured().calls().indeterminate()),
+          new Metric(
+              "refused",
+              "rejected calls",
+              "",
+              Direction.NEITHER,
+              "Failed calls that definitely had no effect.",
+              NoiseThreshold.EXTREME,
+              false,
+              run -> run.measured().calls().refused()));
+
+  private static Metric latency(
+      String key,
+      String title,
+      String meaning,
+      NoiseThreshold noise,
+      boolean gatesRegression,
+      double percentile) {
+    return new Metric(
+        key,
+        title,
+        "ms",
+        Direction.LESS,
+        meaning,
+        noise,
+        gatesRegression,
+        run -> run.measured().calls().millisAt(percentile));
+  }
+
+  private static Metric latencyBeforeFault(int percentile, NoiseThreshold noise) {
+    return new Metric(
+        "p" + percentile + "MillisBeforeFault",
+        "latency p" + percentile + " before the fault",
+        "ms",
+        Direction.LESS,
+        percentile + "th percentile latency in normal operation.",
+        noise,
+        false,
+        run -> {
+          Histogram latencies = run.measured().calls().latenciesBeforeFault();
+          return latencies.getTotalCount() == 0
+              ? NONE
+              : latencies.getValueAtPercentile(percentile) / 1e6;
+        });
+  }
+
+  /** Creates a metric from a replica counter. It does not apply to runs without that counter. */
+  private static Metric counted(
+      String key, String title, String meaning, String counter, double divisor) {
+    return counted(
+        key,
+        title,
+        meaning,
+        run ->
+            run.measured().counts().containsKey(counter)
+                ? OptionalDouble.of(run.measured().perThousand(counter) / divisor)
+                : OptionalDouble.empty());
+  }
+
+  /** Creates a metric from a count that may be unavailable. */
+  private static Metric counted(
+      String key, String title, String meaning, Function<SweepRun, OptionalDouble> value) {
+    return new Metric(
+        key,
+        title,
+        "",
+        Direction.LESS,
+        meaning,
+        NoiseThreshold.COUNTER,
+        false,
+        run -> value.apply(run).orElse(NONE));
+  }
+
+  private static Metric stored(
+      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
+    return stored(key, title, meaning, value, "");
+  }
+
+  private static Metric stored(
+      String key, String title, String meaning, ToDoubleFunction<RunResult> value, String unit) {
+    return new Metric(
+        key,
+        title,
+        unit,
+        Direction.LESS,
+        meaning,
+        NoiseThreshold.COUNTER,
+        false,
+        run -> run.measured().usesObjectStore() ? value.applyAsDouble(run.measured()) : NONE);
+  }
+
+  /** Returns true if the metric is computed from prices alone and has no random variation. */
+  boolean exact() {
+    return noise == NoiseThreshold.NONE;
+  }
+
+  /**
+   * Returns true if two values differ only by noise: their ranges overlap, or their medians differ
+   * by at most {@link #tolerance} of the larger one. Used for changes since a baseline.
+   *
+   * @param a an object with median, min and max
+   * @param b the corresponding object of another contender or comparison
+   * @param runs the smaller of the two run counts
+   */
+  boolean withinNoise(JsonNode a, JsonNode b, int runs) {
+    if (a.get("min").decimalValue().compareTo(b.get("max").decimalValue()) <= 0
+        && b.get("min").decimalValue().compareTo(a.get("max").decimalValue()) <= 0) {
+      return true;
+    }
+    double one = a.get("median").doubleValue();
+    double two = b.get("median").doubleValue();
+    return Math.abs(one - two) <= tolerance(runs) * Math.max(Math.abs(one), Math.abs(two));
+  }
+
+  /** Returns the noise tolerance for a number of runs, as a fraction of the larger median. */
+  double tolerance(int runs) {
+    return runs < RUNS_FOR_RANGES ? noise.share() : Math.min(noise.share(), DRIFT);
+  }
+
+  /** Creates a metric from this machine's counters, which do not cover an external group. */
+  private static Metric machineWide(
+      String key, String title, String meaning, Function<SweepRun, OptionalDouble> value) {
+    return counted(
+        key, title, meaning, run -> isExternal(run) ? OptionalDouble.empty() : value.apply(run));
+  }
+
+  private static boolean isExternal(SweepRun run) {
+    return run.options().deployment().runningGroup() != null;
+  }
+
+  boolean isLatency() {
+    return title.startsWith("latency");
+  }
+
+  /**
+   * Returns the variant of a metric that excludes the fault, if any, which would dominate a short
+   * run.
+   */
+  static Metric steady(JsonNode root, String key) {
+    return of(root.get("table").findValue(key + "BeforeFault") == null ? key : key + "BeforeFault");
+  }
+
+  static Metric throughput(JsonNode root) {
+    return steady(root, "perSecond");
+  }
+
+  /** Returns the metrics that are shown for each point of a sweep. */
+  static List<Metric> ofSweep(JsonNode root) {
+    return List.of(throughput(root), steady(root, "p50Millis"), steady(root, "p99Millis"));
+  }
+
+  /** Returns the metrics of the summary table. */
+  static List<Metric> summary(JsonNode root) {
+    return Stream.of(
+            "perSecond",
+            "p50Millis",
+            "p99Millis",
+            "gapMillis",
+            "cpuSecondsPerMillion",
+            "dollarsPerMonthAt1000",
+            "dollarsPerIdleMonth")
+        .filter(key -> root.get("table").findValue(key) != null)
+        .map(key -> steady(root, key))
+        .toList();
+  }
+
+  /** Returns the metric with the given key. */
+  static Metric of(String key) {
+    for (Metric metric : ALL) {
+      if (metric.key.equals(key)) {
+        return metric;
+      }
+    }
+    throw new IllegalArgumentException("unknown metric " + key);
+  }
+
+  /** Rounds to an integer from 1,000 up, and to three significant digits below that. */
+  static BigDecimal rounded(double value) {
+    BigDecimal exact = new BigDecimal(value);
+    if (Math.abs(value) >= 999.5) {
+      return exact.setScale(0, RoundingMode.HALF_EVEN);
+    }
+    BigDecimal rounded = exact.round(new MathContext(DIGITS)).stripTrailingZeros();
+    return rounded.scale() < 0 ? rounded.setScale(0) : rounded;
+  }
+}

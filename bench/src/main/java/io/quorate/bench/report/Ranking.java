@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Orders contenders by one metric, and determines which of them are tied. */
+final class Ranking {
+  private final Metric metric;
+  private final List<JsonNode> rows;
+
+  Ranking(List<JsonNode> candidates, Metric metric) {
+    this.metric = metric;
+    Comparator<JsonNode> ascending = Comparator.comparingDouble(row -> estimate(row).mean());
+    rows =
+        candidates.stream()
+            .filter(this::isEligible)
+            .sorted(metric.better() == Metric.Direction.MORE ? ascending.reversed() : ascending)
+            .toList();
+  }
+
+  /** Excludes failed histories, and latencies that are only the queueing time of a missed rate. */
+  private boolean isEligible(JsonNode row) {
+    return metric.better() != Metric.Direction.NEITHER
+        && row.get("figures").has(metric.key())
+        && row.at("/history/good").booleanValue()
+        && !(metric.isLatency() && RunWarnings.missedRate(row));
+  }
+
+  /** Returns the eligible rows, best first. */
+  List<JsonNode> rows() {
+    return rows;
+  }
+
+  /** Returns the rows that no other row clearly beats, best first. */
+  List<JsonNode> leaders() {
+    return IntStream.range(0, rows.size())
+        .filter(i -> rows.subList(0, i).stream().noneMatch(better -> beats(better, rows.get(i))))
+        .mapToObj(rows::get)
+        .toList();
+  }
+
+  /** Returns the leaders, or an empty list if all rows are tied. */
+  List<JsonNode> winners() {
+    List<JsonNode> leaders = leaders();
+    return leaders.size() == rows.size() ? List.of() : leaders;
+  }
+
+  /** A contender that was still warming up never loses, because it might have caught up. */
+  private boolean beats(JsonNode better, JsonNode worse) {
+    return metric.exact()
+        ? estimate(better).mean() != estimate(worse).mean()
+        : !RunWarnings.isCold(worse) && !estimate(better).overlaps(estimate(worse));
+  }
+
+  private Estimate estimate(JsonNode row) {
+    return Estimate.read(row.get("figures").get(metric.key()));
+  }
+}

@@ -1,0 +1,126 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Derives the warnings and notes that apply to a whole comparison. */
+final class ReportNotes {
+  /** The CPU usage of other processes that triggers a warning. */
+  private static final int BUSY_PERCENT = 10;
+
+  private ReportNotes() {}
+
+  /** Returns the reasons to distrust the results. */
+  static List<String> warnings(JsonNode root) {
+    List<String> warnings = new ArrayList<>();
+    if (root.at("/disk/inMemory").asBoolean()) {
+      warnings.add(
+          ("The data directory is in memory (%s), so fsync does nothing. Pass --data-dir with a"
+                  + " directory on a disk.")
+              .formatted(root.at("/disk/fileSystem").asText()));
+    }
+    if (embeddedLatency(root).equals("none")) {
+      warnings.add(
+          "The object store had no latency, unlike a real bucket. Pass --s3-latency standard or"
+              + " --s3 URL.");
+    }
+    double others = 0;
+    for (JsonNode row : root.get("table")) {
+      others = Math.max(others, row.at("/figures/cpuPercentOfOthers/max").asDouble());
+    }
+    if (others >= BUSY_PERCENT) {
+      warnings.add(
+          "The machine was busy: other programs used up to %s %% of its processors."
+              .formatted(ReportFormat.number(Metric.rounded(others))));
+    }
+    return warnings;
+  }
+
+  /** Describes the disk, network, object store and history check. */
+  static List<String> setup(JsonNode root) {
+    List<String> notes = new ArrayList<>();
+    JsonNode disk = root.get("disk");
+    if (disk != null) {
+      notes.add(
+          "Disk: %s (%s on %s), fsync p50 %s, p99 %s."
+              .formatted(
+                  disk.get("directory").asText(),
+                  disk.get("fileSystem").asText(),
+                  disk.get("device").asText(),
+                  ReportFormat.withUnit(disk.get("syncMillis"), "ms"),
+                  ReportFormat.withUnit(disk.get("syncP99Millis"), "ms")));
+    }
+    JsonNode options = root.get("options");
+    if (options.has("rttMillis")) {
+      notes.add(
+          "Network: "
+              + ReportFormat.withUnit(options.get("rttMillis"), "ms")
+              + " round trip added between replicas.");
+    }
+    if (List.of("standard", "express").contains(embeddedLatency(root))) {
+      notes.add(
+          ("Object store: embedded, with modelled S3 latency (%s). A real bucket may be slower; see"
+                  + " --s3.")
+              .formatted(embeddedLatency(root)));
+    }
+    notes.add(history(root));
+    return notes;
+  }
+
+  /** States how much of the history was checked, and what was skipped. */
+  static String history(JsonNode root) {
+    long checked = 0;
+    long total = 0;
+    for (JsonNode run : root.get("runs")) {
+      checked += run.at("/history/checked").asLong();
+      total += run.path("calls").asLong(run.get("answered").asLong());
+    }
+    String calls =
+        checked < total
+            ? "a sample (%s of %s calls)"
+                .formatted(ReportFormat.number(checked), ReportFormat.number(total))
+            : ReportFormat.number(checked) + " calls";
+    if (root.get("options").has("stateMachine")) {
+      return "History: checked the order of writes on "
+          + calls
+          + ", and that all replicas had the same results.";
+    }
+    return "History: checked "
+        + calls
+        + " for linearizability, and all writes for loss and duplicates.";
+  }
+
+  /** Returns all warnings and notes. */
+  static List<String> all(JsonNode root) {
+    List<String> notes = warnings(root);
+    notes.addAll(RunWarnings.sentences(root));
+    notes.addAll(setup(root));
+    if (embeddedLatency(root).equals("standard")) {
+      notes.add(
+          "The S3 model has a median PUT latency of 30 ms. Others report 100 ms for Amazon S3.");
+    } else if (embeddedLatency(root).equals("express")) {
+      notes.add("S3 Express One Zone stores data in a single availability zone.");
+    }
+    if (root.at("/options/ratePerSecond").intValue() == 0) {
+      notes.add(
+          "Each client waits for a response before its next call, so an outage counts as only one"
+              + " slow call per client. --rate N sends N calls per second and includes queueing"
+              + " time.");
+    }
+    return notes;
+  }
+
+  /**
+   * Returns the latency model of the embedded object store, or an empty string if it was not used.
+   */
+  private static String embeddedLatency(JsonNode root) {
+    return ResultsTable.anyHas(root.get("table"), "requestsPerThousand")
+            && !root.get("options").has("runningGroup")
+            && root.at("/options/s3").asText().equals("embedded")
+        ? root.at("/options/s3Latency").asText()
+        : "";
+  }
+}

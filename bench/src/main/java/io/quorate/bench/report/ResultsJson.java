@@ -1,0 +1,295 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import static io.quorate.bench.report.Metric.rounded;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.compare.CompareOptions;
+import io.quorate.bench.compare.CustomMachine;
+import io.quorate.bench.compare.Deployment;
+import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.HistoryVerdict;
+import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.SweepRun;
+import io.quorate.bench.compare.Timeline;
+import io.quorate.node.GroupConfig;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds {@code results.json}. The format is documented in {@code docs/results.md} and specified by
+ * the resource {@code results.schema.json}.
+ */
+public final class ResultsJson {
+  /** The format version. Increment it when a field is removed or changes its meaning. */
+  public static final int FORMAT = 2;
+
+  /** The number of scheduled calls below which a run cannot show whether the rate was reached. */
+  private static final int RATE_CALLS_MIN = 40;
+
+  private static final double[] PERCENTILES = {
+    0, 10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 98, 99, 99.5, 99.8, 99.9, 99.95, 99.98, 99.99,
+    99.995, 99.998, 99.999, 99.9999
+  };
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .build();
+
+  private ResultsJson() {}
+
+  /** Returns the content of the file, with {@code made} as its timestamp. */
+  static JsonNode tree(
+      Sweep sweep, List<SweepRun> runs, @Nullable DiskProfile disk, Instant created) {
+    ObjectNode root = JSON.createObjectNode();
+    root.put("format", FORMAT);
+    root.put("made", created.truncatedTo(ChronoUnit.SECONDS).toString());
+    root.put("good", runs.stream().allMatch(run -> run.measured().verdict().good()));
+    // Reserve the positions of these fields, which are filled in last.
+    root.putArray("findings");
+    root.putArray("notes");
+    options(root.putObject("options"), sweep);
+    if (!sweep.isNone()) {
+      ObjectNode swept = root.putObject("sweep");
+      swept.put("option", sweep.option());
+      ArrayNode points = swept.putArray("points");
+      sweep.points().forEach(point -> points.add(point.label()));
+    }
+    HostInfo.describe(root.putObject("machine"));
+    if (disk != null) {
+      disk(root.putObject("disk"), disk);
+    }
+    HostInfo.versions(root.putObject("versions"));
+    metrics(root.putArray("figures"));
+    ArrayNode table = root.putArray("table");
+    ObjectNode costs = root.putObject("costs");
+    ArrayNode each = root.putArray("runs");
+    runs.forEach(run -> run(each.addObject(), run));
+    if (disk != null && disk.inMemory()) {
+      each.forEach(run -> markVolatile((ObjectNode) run));
+    }
+    RunAggregator.fill(table, each);
+    table.forEach(row -> effectiveSettings((ObjectNode) row, runs));
+    CostCurves.fill(costs, table, runs);
+    conclude(root);
+    return root;
+  }
+
+  /** Derives the findings and notes from the table. */
+  static void conclude(ObjectNode root) {
+    Findings.fill(root.putArray("findings"), root);
+    ReportNotes.all(root).forEach(root.putArray("notes")::add);
+  }
+
+  private static void disk(ObjectNode node, DiskProfile disk) {
+    node.put("directory", disk.directory().toString());
+    node.put("fileSystem", disk.fileSystem());
+    node.put("device", disk.device());
+    node.put("inMemory", disk.inMemory());
+    node.put("syncMillis", rounded(disk.syncNanos() / 1e6));
+    node.put("syncP99Millis", rounded(disk.syncP99Nanos() / 1e6));
+  }
+
+  private static void markVolatile(ObjectNode run) {
+    if (run.get("durability").asText().startsWith("fsync")) {
+      run.put("durability", "none (in memory)");
+    }
+  }
+
+  /** Adds the options that are absent from the file unless they are used. */
+  private static void optionalOptions(ObjectNode node, CompareOptions options) {
+    if (options.autoWarmup()) {
+      node.put("autoWarmup", true);
+    }
+    Deployment deployment = options.deployment();
+    if (!deployment.roundTrip().isZero()) {
+      node.put("rttMillis", rounded(deployment.roundTrip().toNanos() / 1e6));
+    }
+    GroupConfig group = deployment.runningGroup();
+    if (group != null) {
+      node.put("runningGroup", group.group().toString());
+    }
+    CustomMachine machine = options.customMachine();
+    if (machine != null) {
+      node.put("stateMachine", machine.machineClass());
+      node.put("commands", machine.commandsClass());
+      node.put("queries", machine.queriesClass());
+    }
+  }
+
+  /** Parses results without losing numeric precision. */
+  static JsonNode parse(String text) throws JsonProcessingException {
+    return JSON.readTree(text);
+  }
+
+  static String write(JsonNode node) {
+    try {
+      return JSON.writeValueAsString(node) + "\n";
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot serialize the results", e);
+    }
+  }
+
+  /** Adds all options except the swept one. */
+  private static void options(ObjectNode node, Sweep sweep) {
+    CompareOptions options = sweep.points().get(0).options();
+    ArrayNode backends = node.putArray("backends");
+    options.backends().forEach(backends::add);
+    node.put("replicas", options.replicas());
+    node.put("layout", options.mode().layout().name().toLowerCase(Locale.ROOT));
+    node.put("durability", options.mode().durability().name().toLowerCase(Locale.ROOT));
+    node.put("consistency", options.mode().reads());
+    node.put("warmupSeconds", rounded(options.warmup().toNanos() / 1e9));
+    node.put("durationSeconds", rounded(options.duration().toNanos() / 1e9));
+    node.put("clients", options.clients());
+    node.put("ratePerSecond", options.ratePerSecond());
+    node.put("payloadBytes", options.payloadBytes());
+    node.put("readPercent", options.readPercent());
+    node.put("keys", options.keys());
+    node.put("fault", options.fault().optionValue());
+    node.put("repeat", options.repeat());
+    node.put("seed", options.seed());
+    URI url = options.store().url();
+    node.put("s3", url == null ? "embedded" : url.toString());
+    node.put("s3Latency", options.store().latency().name().toLowerCase(Locale.ROOT));
+    node.put("callers", options.mode().callers().name().toLowerCase(Locale.ROOT));
+    optionalOptions(node, options);
+    ObjectNode settings = node.putObject("settings");
+    options.settings().forEach(settings::put);
+    switch (sweep.option()) {
+      case "clients", "replicas" -> node.remove(sweep.option());
+      case "payload" -> node.remove("payloadBytes");
+      case "linger" -> settings.remove(Sweep.LINGER_KEY);
+      default -> {
+        // Nothing is swept.
+      }
+    }
+  }
+
+  private static void metrics(ArrayNode all) {
+    for (Metric metric : Metric.ALL) {
+      ObjectNode described = all.addObject();
+      described.put("key", metric.key());
+      described.put("title", metric.title());
+      described.put("unit", metric.unit());
+      described.put("better", metric.better().name().toLowerCase(Locale.ROOT));
+      described.put("meaning", metric.meaning());
+      described.put("decides", metric.gatesRegression());
+      described.put("noise", BigDecimal.valueOf(metric.noise().share()));
+    }
+  }
+
+  private static void run(ObjectNode node, SweepRun run) {
+    RunResult measured = run.measured();
+    node.put("point", run.point());
+    node.put("contender", measured.contender());
+    node.put("durability", measured.description().durability());
+    node.put("settings", measured.description().settings());
+    node.put("fault", measured.fault());
+    node.put("measuredSeconds", rounded(measured.calls().measuredNanos() / 1e9));
+    node.put("answered", measured.calls().answered());
+    node.put("calls", measured.calls().total());
+    warnings(node, run);
+    ObjectNode metrics = node.putObject("figures");
+    for (Metric metric : Metric.ALL) {
+      double value = metric.value().applyAsDouble(run);
+      if (Double.isFinite(value)) {
+        metrics.put(metric.key(), rounded(value));
+      }
+    }
+    curve(node.putArray("latencyCurve"), measured.calls().latencies());
+    timeline(node.putObject("timeline"), measured.calls().timeline());
+    WarmUpTrend.growthPercent(measured.calls().timeline())
+        .ifPresent(growth -> node.put("growthPercent", rounded(growth)));
+    ObjectNode counts = node.putObject("counts");
+    measured.counts().forEach(counts::put);
+    history(node.putObject("history"), measured.verdict());
+  }
+
+  /** Adds the fields that {@link RunWarnings} evaluates. */
+  private static void warnings(ObjectNode node, SweepRun run) {
+    RunResult measured = run.measured();
+    if (!measured.warmedUp()) {
+      node.put("warmUpTimedOut", true);
+    }
+
+    if (run.options().ratePerSecond() * (measured.calls().measuredNanos() / 1e9)
+        >= RATE_CALLS_MIN) {
+      node.put(
+          "ratePercent", rounded(100 * measured.steadyPerSecond() / run.options().ratePerSecond()));
+    }
+    // With the built-in state machine, a fault is expected to fail some calls.
+    boolean unexpected =
+        measured.fault().equals(RunResult.NO_FAULT) || run.options().customMachine() != null;
+    if (unexpected && !measured.calls().firstError().isEmpty()) {
+      node.put("firstError", measured.calls().firstError());
+    }
+  }
+
+  /** Adds the effective settings, which are the same for all runs of a contender at a point. */
+  private static void effectiveSettings(ObjectNode row, List<SweepRun> runs) {
+    SortedMap<String, String> all =
+        runs.get(row.get("runs").get(0).intValue()).measured().description().effectiveSettings();
+    if (!all.isEmpty()) {
+      ObjectNode settings = row.putObject("everySetting");
+      all.forEach(settings::put);
+    }
+  }
+
+  /** Adds each latency percentile that has at least one call above it, and the maximum. */
+  private static void curve(ArrayNode curve, Histogram latencies) {
+    long calls = latencies.getTotalCount();
+    for (double percentile : PERCENTILES) {
+      if (calls * (100 - percentile) / 100 >= 1) {
+        ArrayNode point = curve.addArray();
+        point.add(BigDecimal.valueOf(percentile));
+        point.add(rounded(latencies.getValueAtPercentile(percentile) / 1e6));
+      }
+    }
+    if (calls > 0) {
+      curve.addArray().add(100).add(rounded(latencies.getMaxValue() / 1e6));
+    }
+  }
+
+  private static void timeline(ObjectNode node, Timeline timeline) {
+    node.put("intervalMillis", rounded(timeline.intervalNanos() / 1e6));
+    if (timeline.faultNanos() >= 0) {
+      node.put("faultMillis", rounded(timeline.faultNanos() / 1e6));
+    }
+    ArrayNode answers = node.putArray("answers");
+    timeline.answers().forEach(answers::add);
+  }
+
+  private static void history(ObjectNode history, HistoryVerdict verdict) {
+    history.put("checked", verdict.checked());
+    history.put("linearizable", verdict.linearizable());
+    history.put("lost", verdict.lost());
+    history.put("duplicates", verdict.duplicates());
+    history.put("statesAgree", verdict.statesAgree());
+    history.put("good", verdict.good());
+    if (!verdict.skipped().isEmpty()) {
+      verdict.skipped().forEach(history.putArray("skipped")::add);
+    }
+    ArrayNode problems = history.putArray("problems");
+    verdict.problems().forEach(problems::add);
+  }
+}

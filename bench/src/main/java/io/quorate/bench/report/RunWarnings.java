@@ -1,0 +1,128 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.compare.RunResult;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Derives caveats about a contender's results from its runs. */
+final class RunWarnings {
+  private static final String COLD = "still warming up";
+  private static final String RATE_MISSED = "did not reach --rate";
+  private static final int RATE_PERCENT_MIN = 95;
+
+  private RunWarnings() {}
+
+  static boolean isCold(JsonNode row) {
+    return has(row, COLD);
+  }
+
+  static boolean missedRate(JsonNode row) {
+    return has(row, RATE_MISSED);
+  }
+
+  private static boolean has(JsonNode row, String prefix) {
+    return row.path("remarks").valueStream().anyMatch(remark -> remark.asText().startsWith(prefix));
+  }
+
+  /** Adds the remarks for a table row, if there are any. */
+  static void fill(ObjectNode row, List<JsonNode> runs) {
+    List<String> remarks = new ArrayList<>();
+    warmUp(remarks, runs);
+    elections(remarks, runs);
+    rate(remarks, runs);
+    errors(remarks, runs);
+    if (!remarks.isEmpty()) {
+      remarks.forEach(row.putArray("remarks")::add);
+    }
+  }
+
+  /** Warns of incomplete warm-up. Uses the median run, because the first is always the coldest. */
+  private static void warmUp(List<String> remarks, List<JsonNode> runs) {
+    if (runs.stream().anyMatch(run -> run.has("warmUpTimedOut"))) {
+      remarks.add(COLD + ": no steady state within the time limit; use a longer --warmup");
+      return;
+    }
+    List<BigDecimal> growths = new ArrayList<>();
+    for (JsonNode run : runs) {
+      if (run.has("growthPercent")) {
+        growths.add(run.get("growthPercent").decimalValue());
+      }
+    }
+    if (growths.isEmpty()) {
+      return;
+    }
+    growths.sort(BigDecimal::compareTo);
+    double growth = growths.get((growths.size() - 1) / 2).doubleValue();
+    if (growth >= WarmUpTrend.PERCENT_MIN) {
+      remarks.add(
+          COLD
+              + ": +%s %% within the measured time%s; use a longer --warmup"
+                  .formatted(
+                      ReportFormat.number(Math.round(growth)),
+                      withoutFault(runs) ? "" : " before the fault"));
+    }
+  }
+
+  /** Reports spurious elections: leader changes in runs without a fault. */
+  private static void elections(List<String> remarks, List<JsonNode> runs) {
+    long changes = 0;
+    int with = 0;
+    for (JsonNode run : runs) {
+      long own = run.at("/figures/leaderChanges").asLong();
+      changes += own;
+      with += own > 0 ? 1 : 0;
+    }
+    if (changes > 0 && withoutFault(runs)) {
+      remarks.add(
+          (changes == 1
+                  ? "the leader changed once without a fault"
+                  : "the leader changed %s times without a fault"
+                      .formatted(ReportFormat.number(changes)))
+              + (runs.size() == 1 ? "" : ", in %s of %s runs".formatted(with, runs.size())));
+    }
+  }
+
+  private static void rate(List<String> remarks, List<JsonNode> runs) {
+    double percent =
+        runs.stream()
+            .mapToDouble(run -> run.path("ratePercent").asDouble(100))
+            .average()
+            .orElseThrow();
+    if (percent < RATE_PERCENT_MIN) {
+      remarks.add(
+          RATE_MISSED
+              + " (only "
+              + (int) percent
+              + " %), so its latency is queueing time; lower --rate or raise --clients");
+    }
+  }
+
+  private static void errors(List<String> remarks, List<JsonNode> runs) {
+    runs.stream()
+        .filter(run -> run.has("firstError"))
+        .findFirst()
+        .ifPresent(run ->
+            remarks.add(
+                "some calls failed; the first error was: " + run.get("firstError").asText()));
+  }
+
+  private static boolean withoutFault(List<JsonNode> runs) {
+    return runs.stream().allMatch(run -> run.get("fault").textValue().equals(RunResult.NO_FAULT));
+  }
+
+  /** Returns all remarks as sentences, each prefixed with its contender and sweep point. */
+  static List<String> sentences(JsonNode root) {
+    List<String> sentences = new ArrayList<>();
+    for (JsonNode row : root.get("table")) {
+      String point = row.get("point").textValue();
+      String who = row.get("contender").textValue() + ReportFormat.atPoint(root, point);
+      row.path("remarks").forEach(remark -> sentences.add(who + ": " + remark.textValue() + "."));
+    }
+    return sentences;
+  }
+}

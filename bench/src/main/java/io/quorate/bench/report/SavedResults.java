@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.node.config.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A {@code results.json} from an earlier comparison, possibly of an earlier release. */
+public final class SavedResults {
+  private static final long FILE_BYTES_MAX = 64 << 20;
+
+  private final Path file;
+  private final ObjectNode root;
+
+  private SavedResults(Path file, ObjectNode root) {
+    this.file = file;
+    this.root = root;
+  }
+
+  /**
+   * Reads a file, or the {@code results.json} in a directory.
+   *
+   * @throws IllegalArgumentException if it is missing or invalid
+   */
+  public static SavedResults read(Path path) {
+    Path file = Files.isDirectory(path) ? path.resolve("results.json") : path;
+    JsonNode json = parse(file);
+    if (!(json instanceof ObjectNode root) || json.path("format").asInt() != ResultsJson.FORMAT) {
+      throw new IllegalArgumentException(
+          "%s must be a results.json of format %s, but has %s"
+              .formatted(
+                  file,
+                  ResultsJson.FORMAT,
+                  json.has("format") ? "format " + json.get("format") : "no format"));
+    }
+    try {
+      upgrade(root);
+      var unused = ComparisonReport.render(root, null); // Rendering reads every required field.
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          file + " has missing or invalid fields. Pass the results.json of a comparison", e);
+    }
+    return new SavedResults(file, root);
+  }
+
+  private static JsonNode parse(Path file) {
+    try {
+      if (Files.size(file) > FILE_BYTES_MAX) {
+        throw new IllegalArgumentException(
+            file + " is larger than 64 MiB. Pass the results.json of a comparison");
+      }
+      return ResultsJson.parse(TextFiles.read(file));
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(
+          file + " is not valid JSON. Pass the results.json of a comparison", e);
+    } catch (NoSuchFileException e) {
+      throw new IllegalArgumentException("results file " + file + " does not exist", e);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Adds what earlier releases did not record. They also ran S3 without a PUT limit. */
+  private static void upgrade(ObjectNode root) {
+    ObjectNode options = root.withObjectProperty("options");
+    if (options.has("callers")) {
+      return;
+    }
+    options.put("callers", "callback");
+    for (JsonNode row : root.required("table")) {
+      RunAggregator.aggregate(
+          (ObjectNode) row,
+          row.get("runs").valueStream().map(run -> root.get("runs").get(run.intValue())).toList());
+      ObjectNode settings = options.withObjectProperty("settings");
+      if (row.get("contender").asText().equals("s3")
+          && !hasPutLimit(settings.propertyStream().map(Map.Entry::getKey))) {
+        settings.put(CostModel.PUT_LIMIT_KEY, "0");
+      }
+    }
+    ResultsJson.conclude(root);
+  }
+
+  private static boolean hasPutLimit(Stream<String> keys) {
+    return keys.anyMatch(key -> key.endsWith("s3.max-puts-per-second"));
+  }
+
+  Path file() {
+    return file;
+  }
+
+  JsonNode root() {
+    return root;
+  }
+
+  /** Returns the {@code --warmup} of the comparison, or null if it was automatic. */
+  public @Nullable Duration warmup() {
+    return root.at("/options/autoWarmup").asBoolean() ? null : seconds("warmupSeconds");
+  }
+
+  public Duration duration() {
+    return seconds("durationSeconds");
+  }
+
+  public int repeat() {
+    return root.at("/options/repeat").asInt(1);
+  }
+
+  public String s3Latency() {
+    return root.at("/options/s3Latency").asText();
+  }
+
+  /** Copies the comparison's PUT limit into the given settings, unless they have their own. */
+  public void copyPutLimit(Map<String, String> settings) {
+    JsonNode limit = root.at("/options/settings").get(CostModel.PUT_LIMIT_KEY);
+    if (limit != null && !hasPutLimit(settings.keySet().stream())) {
+      settings.put(CostModel.PUT_LIMIT_KEY, limit.asText());
+    }
+  }
+
+  private Duration seconds(String option) {
+    return Duration.ofNanos(Math.round(root.get("options").path(option).asDouble() * 1e9));
+  }
+}

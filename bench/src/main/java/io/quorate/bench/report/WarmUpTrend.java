@@ -1,0 +1,54 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import io.quorate.bench.compare.Timeline;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects whether a contender was still warming up while it was measured. Compares the throughput
+ * in the first and last thirds of the measurement period before the fault.
+ */
+final class WarmUpTrend {
+  /**
+   * The growth at which a warning is shown. Of 88 undisturbed runs of 3 to 20 s, 21 grew by more.
+   * Another 9 fell by as much, which warm-up cannot explain, so a single warning may be noise. A
+   * threshold of 25% gave 15 and 6, which is barely more precise and less sensitive.
+   */
+  static final int PERCENT_MIN = 15;
+
+  /** One second per third. A single pause would dominate a shorter period. */
+  private static final long MEASURED_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
+
+  /**
+   * Minimum number of responses in both thirds together. With fewer, noise exceeds the threshold.
+   */
+  private static final long ANSWERS_MIN = 200;
+
+  private WarmUpTrend() {}
+
+  /** Returns the growth in percent, which may be negative, or empty if there is too little data. */
+  static OptionalDouble growthPercent(Timeline timeline) {
+    List<Long> answers = timeline.answers();
+    long interval = timeline.intervalNanos();
+    int intervals =
+        timeline.faultNanos() < 0
+            ? answers.size()
+            : (int) Math.min(answers.size(), timeline.faultNanos() / interval);
+    if (intervals * interval < MEASURED_NANOS_MIN) {
+      return OptionalDouble.empty();
+    }
+    int third = intervals / 3;
+    long first = sum(answers.subList(0, third));
+    long last = sum(answers.subList(intervals - third, intervals));
+    return first + last < ANSWERS_MIN
+        ? OptionalDouble.empty()
+        : OptionalDouble.of((double) (last - first) / Math.max(1, first) * 100);
+  }
+
+  private static long sum(List<Long> answers) {
+    return answers.stream().mapToLong(Long::longValue).sum();
+  }
+}

@@ -1,0 +1,416 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.JsonSchema;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion;
+import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.HistoryVerdict;
+import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.SweepRun;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the JSON, HTML and terminal outputs agree, and that each shows failures. */
+final class ComparisonReportTest {
+  private static final Instant MADE = Instant.parse("2026-11-21T20:00:00Z");
+  private static final Sweep NONE = Sweep.none(SampleRuns.options(64, 1));
+  private static final Pattern CELL =
+      Pattern.compile(
+          "<td class=\"\\w+\" data-point=\"([^\"]*)\" data-contender=\"(\\w+)\""
+              + " data-figure=\"(\\w+)\">([^<]*)(?:<span class=\"range\">±([^<]*)</span>)?");
+
+  @TempDir private Path directory;
+
+  private static ComparisonReport report(
+      Sweep sweep, List<SweepRun> runs, @Nullable Path baselineChanges) {
+    return ComparisonReport.of(
+        sweep,
+        runs,
+        new DiskProfile(Path.of("/data"), "ext4", "/dev/sda", 250_000, 900_000),
+        baselineChanges == null ? null : SavedResults.read(baselineChanges),
+        MADE);
+  }
+
+  private static List<SweepRun> three(long raftPerSecond, HistoryVerdict raft) {
+    return List.of(
+        SampleRuns.run("raft", raftPerSecond, raft),
+        SampleRuns.run("vsr", 30_000, SampleRuns.GOOD),
+        SampleRuns.run("s3", 9_000, SampleRuns.GOOD));
+  }
+
+  private static Sweep swept() {
+    return Sweep.parse("clients=1,64", SampleRuns.options(16, 2), text -> 0);
+  }
+
+  private static List<SweepRun> sweptRuns() {
+    List<SweepRun> runs = new ArrayList<>();
+    for (Sweep.Point point : swept().points()) {
+      for (int round = 0; round < 2; round++) {
+        for (String contender : point.options().backends()) {
+          runs.add(
+              SampleRuns.run(
+                  point.label(),
+                  point.options(),
+                  contender,
+                  20_000 + 700L * round + point.options().clients(),
+                  SampleRuns.GOOD));
+        }
+      }
+    }
+    return runs;
+  }
+
+  @Test
+  void jsonMatchesSchema() throws IOException {
+    JsonSchema schema;
+    try (InputStream in = ResultsJson.class.getResourceAsStream("results.schema.json")) {
+      schema = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(in);
+    }
+    for (ComparisonReport report :
+        List.of(
+            report(NONE, three(33_000, SampleRuns.GOOD), null),
+            report(NONE, three(33_000, SampleRuns.WRONG), null),
+            report(
+                NONE,
+                List.of(SampleRuns.withoutFault("raft", 1, SampleRuns.growing(40, 1_000, 50))),
+                null),
+            report(swept(), sweptRuns(), null))) {
+      assertThat(schema.validate(ResultsJson.parse(report.json()))).isEmpty();
+    }
+  }
+
+  @Test
+  void htmlMatchesJson() throws IOException {
+    agree(report(NONE, three(33_000, SampleRuns.GOOD), null), 3 * 14);
+    agree(report(swept(), sweptRuns(), null), 2 * 3 * 14);
+  }
+
+  private static void agree(ComparisonReport report, int cellsMin) throws IOException {
+    JsonNode data = ResultsJson.parse(report.json());
+    Matcher cell = CELL.matcher(report.page());
+    int cells = 0;
+    while (cell.find()) {
+      cells++;
+      JsonNode row = RunAggregator.find(data.get("table"), cell.group(1), cell.group(2));
+      assertThat(row).as(cell.group()).isNotNull();
+      JsonNode of = row.get("figures").get(cell.group(3));
+      assertThat(digits(cell.group(4))).as(cell.group()).isEqualTo(of.get("mean").asText());
+      if (cell.group(5) != null) {
+        assertThat(digits(cell.group(5)))
+            .as(cell.group())
+            .isEqualTo(of.get("error").decimalValue().toPlainString());
+      }
+    }
+    assertThat(cells).isGreaterThan(cellsMin);
+    assertThat(embedded(report.page())).isEqualTo(data);
+  }
+
+  /** Strips the unit and the thousands separators. */
+  private static String digits(String shown) {
+    return shown.replaceAll("[$,]| m?s$", "").strip();
+  }
+
+  private static JsonNode embedded(String page) throws IOException {
+    String begin = "<script type=\"application/json\" id=\"results\">";
+    int from = page.indexOf(begin) + begin.length();
+    return ResultsJson.parse(page.substring(from, page.indexOf("</script>", from)));
+  }
+
+  @Test
+  void listsEffectiveSettings() throws IOException {
+    ComparisonReport report =
+        report(
+            NONE,
+            List.of(
+                three(33_000, SampleRuns.GOOD).get(0), SampleRuns.run("peer", 9, SampleRuns.GOOD)),
+            null);
+
+    JsonNode table = ResultsJson.parse(report.json()).get("table");
+    assertThat(table.get(0).get("everySetting").get("quorate.raft.heartbeat-interval").textValue())
+        .isEqualTo("50 ms <each>");
+    assertThat(table.get(1).has("everySetting")).isFalse();
+    assertThat(report.page())
+        .contains("<summary>raft: 2 settings</summary>")
+        .contains("<dt>quorate.raft.heartbeat-interval</dt><dd>50 ms &lt;each&gt;</dd>");
+    assertThat(report(swept(), sweptRuns(), null).page().split("<summary>raft: 2 settings<"))
+        .hasSize(2);
+  }
+
+  @Test
+  void htmlIsSelfContained() {
+    String page = report(NONE, three(33_000, SampleRuns.GOOD), null).page();
+
+    assertThat(page).contains("Chart.js v").contains("The MIT License");
+    assertThat(page).doesNotContain("{{").doesNotContain("sourceMappingURL");
+    assertThat(page).doesNotContainPattern("<link[^>]*href=\"(?!data:)");
+    assertThat(page).doesNotContainPattern("<(script|img|iframe)[^>]* src=");
+    assertThat(page).doesNotContainPattern("@import|url\\(");
+  }
+
+  @Test
+  void reportsSuccess() {
+    ComparisonReport report = report(NONE, three(33_000, SampleRuns.GOOD), null);
+
+    assertThat(report.exitCode()).isZero();
+    assertThat(report.problems()).isEmpty();
+    assertThat(report.page())
+        .contains("other programs used up to 12.5 % of its processors")
+        .contains("class=\"passed\"")
+        .doesNotContain("class=\"banner\"");
+    assertThat(report.table())
+        .containsPattern("commands/s +33,000 +30,000 +9,000\n")
+        .containsPattern("history: linearizable +yes +yes +yes\n");
+  }
+
+  @Test
+  void reportsNonLinearizableHistory() {
+    ComparisonReport report = report(NONE, three(33_000, SampleRuns.WRONG), null);
+
+    assertThat(report.exitCode()).isEqualTo(1);
+    assertThat(report.problems()).containsExactly("raft: key 7: not linearizable at <it>");
+    assertThat(report.table()).containsPattern("history: linearizable +NO +yes +yes\n");
+    assertThat(report.page())
+        .contains("class=\"banner\"")
+        .contains("raft failed the history check")
+        .contains("<td class=\"bad\">NO</td>")
+        .doesNotContain("<it>");
+    assertThat(report.json()).contains("\"good\" : false");
+  }
+
+  @Test
+  void reportsLostWrites() {
+    ComparisonReport report = report(NONE, three(33_000, SampleRuns.LOSSY), null);
+
+    assertThat(report.exitCode()).isEqualTo(1);
+    assertThat(report.problems()).containsExactly("raft: 2 acknowledged writes are lost");
+    assertThat(report.table()).containsPattern("acknowledged writes lost +2 +0 +0\n");
+    assertThat(report.page())
+        .contains("class=\"banner\"")
+        .contains("2 acknowledged writes lost")
+        .contains("<td class=\"bad\">2</td>");
+  }
+
+  @Test
+  void reportsRegression() throws IOException {
+    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+
+    ComparisonReport report = report(NONE, three(26_400, SampleRuns.GOOD), old);
+
+    assertThat(report.exitCode()).isEqualTo(1);
+    assertThat(report.problems())
+        .containsExactly(
+            "raft is worse than on 2026-11-21T20:00:00Z: commands/s 26,400, was 33,000 (-20.0 %,"
+                + " beyond noise).",
+            "raft is worse than on 2026-11-21T20:00:00Z: commands/s before the fault 29,040, was"
+                + " 36,300 (-20.0 %, beyond noise).");
+    assertThat(report.table())
+        .containsPattern("raft: commands/s .*33,000 +26,400 +-20.0 % +WORSE")
+        .endsWith("1 of 3 contenders got worse: raft.\n");
+    assertThat(report.page())
+        .contains("class=\"banner\"")
+        .contains("<p>1 of 3 contenders got worse: raft.</p>")
+        .contains("<td class=\"bad\">WORSE</td>")
+        .contains("id=\"against\"");
+  }
+
+  @Test
+  void smallChangeIsNoise() throws IOException {
+    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+
+    ComparisonReport report = report(NONE, three(31_000, SampleRuns.GOOD), old);
+
+    assertThat(report.exitCode()).isZero();
+    assertThat(report.table())
+        .containsPattern("raft: commands/s .*33,000 +31,000 +-6.1 % +within noise")
+        .containsPattern("vsr: commands/s .*30,000 +30,000 +±0.0 % +within noise");
+  }
+
+  @Test
+  void improvementDoesNotFail() throws IOException {
+    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+
+    ComparisonReport report = report(NONE, three(66_000, SampleRuns.GOOD), old);
+
+    assertThat(report.exitCode()).isZero();
+    assertThat(report.table())
+        .containsPattern("raft: commands/s .* \\+100.0 % +better")
+        .endsWith("No contender got worse.\n");
+  }
+
+  @Test
+  void toleratesNoisyP99OfSingleRun() throws IOException {
+    ComparisonReport report =
+        report(NONE, three(33_000, SampleRuns.GOOD), scaled(1 / 1.44, "p99Millis"));
+
+    assertThat(report.exitCode()).isZero();
+    assertThat(report.table()).doesNotContain(": latency p99 ").doesNotContain(" WORSE\n");
+  }
+
+  @Test
+  void latencyRegressionFails() throws IOException {
+    for (String key : List.of("p50Millis", "p99Millis", "gapMillis")) {
+      ComparisonReport report = report(NONE, three(33_000, SampleRuns.GOOD), scaled(0.4, key));
+
+      assertThat(report.exitCode()).as(key).isEqualTo(1);
+      assertThat(report.problems()).as(key).hasSize(3).allMatch(each -> each.contains("is worse"));
+      assertThat(report.table()).contains(" WORSE\n").contains("can cause exit status 1");
+    }
+  }
+
+  @Test
+  void informationalMetricsNeverFail() throws IOException {
+    List<String> keys =
+        Metric.ALL.stream().filter(metric -> !metric.gatesRegression()).map(Metric::key).toList();
+
+    ComparisonReport report =
+        report(NONE, three(33_000, SampleRuns.GOOD), scaled(0.1, keys.toArray(String[]::new)));
+
+    assertThat(report.exitCode()).isZero();
+    assertThat(report.page()).doesNotContain("<td class=\"bad\">WORSE</td>");
+    assertThat(report.table())
+        .doesNotContain(" WORSE\n")
+        .containsPattern("raft: latency p99.9 .* higher \\(informational\\)\n");
+  }
+
+  /** Writes a baseline in which the given metrics are multiplied by a factor. */
+  private Path scaled(double factor, String... keys) throws IOException {
+    JsonNode old = ResultsJson.parse(report(NONE, three(33_000, SampleRuns.GOOD), null).json());
+    for (JsonNode row : old.get("table")) {
+      for (String key : keys) {
+        if (row.get("figures").get(key) instanceof ObjectNode metric) {
+          for (String which : List.of("median", "min", "max")) {
+            metric.put(which, Metric.rounded(metric.get(which).doubleValue() * factor));
+          }
+        }
+      }
+    }
+    return Files.writeString(directory.resolve("before.json"), ResultsJson.write(old));
+  }
+
+  @Test
+  void overlappingRangesAreNoise() throws IOException {
+    Path old = before(report(swept(), sweptRuns(), null));
+
+    assertThat(report(swept(), sweptRuns(), old).exitCode()).isZero();
+  }
+
+  @Test
+  void rejectsBaselineWithOtherOptions() throws IOException {
+    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+
+    assertThatThrownBy(() -> check(Sweep.none(SampleRuns.options(16, 1)), old))
+        .hasMessageContaining("other options (clients was 64 and is 16)");
+    assertThatThrownBy(() -> check(swept(), old)).hasMessageContaining("sweep was not set");
+    check(Sweep.none(SampleRuns.options(64, 3)), old);
+  }
+
+  @Test
+  void rejectsInvalidBaseline() throws IOException {
+    Path old = Files.writeString(directory.resolve("old.json"), "{\"format\": 1, \"runs\": []}");
+    Path none = Files.writeString(directory.resolve("none.json"), "half a {");
+
+    assertThatThrownBy(() -> check(NONE, old))
+        .hasMessageContaining("must be a results.json of format 2, but has format 1");
+    assertThatThrownBy(() -> check(NONE, none)).hasMessageContaining("is not valid JSON");
+    assertThatThrownBy(() -> check(NONE, directory.resolve("absent")))
+        .hasMessageContaining("does not exist");
+  }
+
+  @Test
+  void sweepHasRowsForEachPoint() {
+    ComparisonReport report = report(swept(), sweptRuns(), null);
+
+    assertThat(report.table())
+        .containsPattern("clients +raft +vsr +s3\n")
+        .containsPattern("\n1: commands/s before the fault +22,386 ±4,892 ")
+        .containsPattern("\n1: latency p50 .* ms")
+        .containsPattern("\n64: commands/s before the fault +22,455 ");
+    assertThat(report.page()).contains("id=\"load-latency\"").contains("id=\"load-cost\"");
+  }
+
+  private Path before(ComparisonReport report) throws IOException {
+    return Files.writeString(directory.resolve("before.json"), report.json());
+  }
+
+  private static void check(Sweep sweep, Path baseline) {
+    ComparisonReport.check(sweep, SavedResults.read(baseline));
+  }
+
+  @Test
+  void summaryHasEightRowsAndDescribesTheSetup() {
+    ComparisonReport report = report(NONE, three(33_000, SampleRuns.GOOD), null);
+    assertThat(report.summary().lines()).hasSize(2 + 8);
+    assertThat(report.summary()).contains("latency p99 before the fault");
+    assertThat(report.text(false))
+        .contains(
+            "Disk: /data (ext4 on /dev/sda), fsync p50 0.25 ms, p99 0.9 ms.",
+            "a sample (180,000 of 720,000 calls)",
+            "Warning: The machine was busy",
+            "Warning: The object store had no latency")
+        .doesNotContain("loopback", "in memory");
+    assertThat(report.page())
+        .containsSubsequence("id=\"summary\"", "a sample (", "id=\"timeline\"", "id=\"findings\"");
+    assertThat(report(NONE, List.of(SampleRuns.run("raft", 6_000, SampleRuns.GOOD)), null).advice())
+        .contains("checked 60,000 calls");
+  }
+
+  @Test
+  void warnsAboutTmpfs() {
+    ComparisonReport report =
+        ComparisonReport.of(
+            NONE,
+            three(33_000, SampleRuns.GOOD),
+            new DiskProfile(Path.of("/tmp"), "tmpfs", "tmpfs", 1, 1),
+            null,
+            MADE);
+    assertThat(List.of(report.text(true), report.page()))
+        .allSatisfy(text ->
+            assertThat(text).contains("in memory (tmpfs)").doesNotContain("fsync on a majority"));
+  }
+
+  @Test
+  void savedResultsRenderIdentically() throws IOException {
+    ComparisonReport original = report(swept(), sweptRuns(), null);
+    assertThat(ComparisonReport.of(SavedResults.read(before(original)), null).text(true))
+        .isEqualTo(original.text(true));
+  }
+
+  @Test
+  void changeUnderDifferentOptionsIsNotARegression() throws IOException {
+    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+    ComparisonReport report =
+        report(Sweep.none(SampleRuns.options(16, 1)), three(9_000, SampleRuns.GOOD), old);
+    assertThat(report.exitCode()).isZero();
+    assertThat(report.summary()).contains("clients was 64 and is 16", "lower (informational)");
+  }
+
+  @Test
+  void baselineOfEarlierReleaseHasNoPutLimit() throws IOException {
+    JsonNode old = ResultsJson.parse(report(NONE, three(33_000, SampleRuns.GOOD), null).json());
+    old.withObjectProperty("options").remove("callers");
+    SavedResults saved =
+        SavedResults.read(Files.writeString(directory.resolve("old.json"), ResultsJson.write(old)));
+    Map<String, String> settings = new TreeMap<>();
+    saved.copyPutLimit(settings);
+    assertThat(settings).isEqualTo(Map.of("quorate.s3.max-puts-per-second", "0"));
+  }
+}

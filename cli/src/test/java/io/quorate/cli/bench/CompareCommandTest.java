@@ -1,0 +1,303 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.compare.FreePorts;
+import io.quorate.cli.Main;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvCommand;
+import io.quorate.samples.kv.KvQuery;
+import io.quorate.samples.kv.KvResult;
+import io.quorate.samples.kv.KvStateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs very short comparisons with real replicas. No assertion depends on their speed. */
+@Tag("full")
+@Timeout(300)
+public final class CompareCommandTest {
+  private static final String KV_MACHINE =
+      "--backends raft --machine " + KvStateMachine.class.getName();
+
+  @TempDir private Path directory;
+  private String output = "";
+
+  /** Generates commands for the key-value store. */
+  public static final class Puts implements Function<RandomGenerator, byte[]> {
+    @Override
+    public byte[] apply(RandomGenerator random) {
+      return KvCommand.encode(new KvCommand.Put("k" + random.nextInt(10), "v".repeat(500)));
+    }
+  }
+
+  /** Generates queries for the key-value store. */
+  public static final class Gets implements Function<RandomGenerator, byte[]> {
+    @Override
+    public byte[] apply(RandomGenerator random) {
+      return KvQuery.encode(new KvQuery.Get("k1"));
+    }
+  }
+
+  /** A generator that always throws. */
+  public static final class FailingGenerator implements Function<RandomGenerator, byte[]> {
+    @Override
+    public byte[] apply(RandomGenerator random) {
+      throw new IllegalStateException("out of test data");
+    }
+  }
+
+  private static final class CommandCounter implements StateMachine {
+    private long commands;
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      commands++;
+      return command;
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return Long.toString(commands).getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in, int version) {}
+  }
+
+  private int run(String line, Object... more) {
+    StringWriter text = new StringWriter();
+    PrintWriter writer = new PrintWriter(text, true);
+    int status =
+        Main.commandLine()
+            .setOut(writer)
+            .setErr(writer)
+            .execute(
+                Stream.concat(Stream.of(line.split(" ")), Stream.of(more).map(Object::toString))
+                    .toArray(String[]::new));
+    output = text.toString();
+    return status;
+  }
+
+  private void compare(int expectedStatus, String options, Object... more) {
+    int status =
+        run(
+            "compare --warmup 0s --duration 300ms --clients 4 " + options,
+            Stream.concat(Stream.of(more), Stream.of("--report", directory)).toArray());
+    assertThat(status).as(output).isEqualTo(expectedStatus);
+  }
+
+  private JsonNode results() throws IOException {
+    return new ObjectMapper().readTree(directory.resolve("results.json").toFile());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"callback", "blocking", "direct"})
+  void measuresDataDirectoryAndLeavesItUnchanged(String callers) throws IOException {
+    Path data = Files.createDirectory(directory.resolve("my \"disk\""));
+    Files.createFile(data.resolve("keep"));
+    compare(0, "--backends raft --fault none --rtt zones --callers " + callers, "--data-dir", data);
+
+    assertThat(output)
+        .contains("Disk: " + data + " (" + Files.getFileStore(data).type(), "2 ms round trip");
+    assertThat(results().at("/options/callers").asText()).isEqualTo(callers);
+    assertThat(data.toFile().list()).containsExactly("keep");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "process"})
+  void runsCustomStateMachine(String layout) throws IOException {
+    compare(
+        0,
+        KV_MACHINE + " --verbose --reads 20% --layout " + layout,
+        "--commands",
+        Puts.class.getName(),
+        "--queries",
+        Gets.class.getName());
+
+    assertThat(output)
+        .contains("checked the order of writes")
+        .containsPattern("duplicates +not checked");
+    assertThat(results().at("/options/payloadBytes").asInt()).isBetween(500, 550);
+    assertThat(results().at("/runs/0/history/checked").asLong()).isPositive();
+  }
+
+  @Test
+  void reportsExceptionOfGenerator() {
+    compare(
+        1,
+        KV_MACHINE + " --reads 100%",
+        "--commands",
+        Puts.class.getName(),
+        "--queries",
+        FailingGenerator.class.getName());
+    assertThat(output).contains("--queries: ", "out of test data");
+  }
+
+  @Test
+  void deletesOnlyItsOwnObjects() throws IOException {
+    try (S3Endpoint server = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("compare"));
+        ObjectStore store =
+            AwsObjectStore.open(
+                BucketAccess.at(server.uri(), "compare")
+                    .withKeys(new BucketAccess.Keys("test", "test")))) {
+      BlockingStore.forBackups(store).put("team/keep", new byte[1]);
+      List<String> before = server.objectsNow();
+      compare(
+          0,
+          "--backends s3 --fault none --set s3.credentials=none --set s3.prefix=team --s3 "
+              + server.uri());
+
+      assertThat(server.objectsNow()).isEqualTo(before);
+      assertThat(results().at("/table/0/everySetting/quorate.s3.max-puts-per-second").asInt())
+          .isEqualTo(20);
+
+      compare(1, "--set s3.credentials=none --s3-bucket missing --s3 " + server.uri());
+      assertThat(output).contains("cannot use bucket missing").doesNotContain("Measuring");
+    }
+  }
+
+  @Test
+  void unreachableStoreFailsBeforeAnyRun() throws IOException {
+    try (Socket reserved = new Socket()) {
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String url = "http://127.0.0.1:" + reserved.getLocalPort();
+      compare(1, "--set s3.credentials=none --s3 " + url);
+      assertThat(output)
+          .contains("cannot use bucket compare at " + url)
+          .doesNotContain("Measuring");
+    }
+  }
+
+  private Path writeConfig() throws IOException {
+    return Files.writeString(
+        directory.resolve("group.conf"),
+        ("quorate { group = shop, backend = raft, members.n1 = \"127.0.0.1:%s\", data-dir = \"%s\""
+                + " }")
+            .formatted(FreePorts.of(1).getFirst(), directory.resolve("data")));
+  }
+
+  @Test
+  void measuresRunningGroupAndDeletesItsKeys() throws IOException {
+    Path config = writeConfig();
+    try (QuorateNode node =
+            QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new KvStateMachine());
+        KvClient store = KvClient.open(node.log()).join()) {
+      store.put("keep", "me").join();
+      compare(0, "--reads 20% --repeat 2 --config", config);
+
+      assertThat(store.scan("", "", 10, ReadConsistency.LINEARIZABLE).join().items())
+          .extracting(KvResult.Item::key)
+          .containsExactly("keep");
+      assertThat(results().at("/runs/0/fault").asText()).isEqualTo("none");
+      assertThat(results().at("/runs/0/history/checked").asLong()).isPositive();
+      assertThat(output).doesNotContain("Disk:", "dollars");
+      compare(2, "--fault kill-leader --config", config);
+    }
+    compare(1, "--config", config);
+    assertThat(output).contains("cannot reach group shop");
+  }
+
+  @Test
+  void writesNothingToGroupWithAnotherStateMachine() throws IOException {
+    Path config = writeConfig();
+    try (QuorateNode node =
+        QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new CommandCounter())) {
+      compare(1, "--config", config);
+      assertThat(output).contains("runs the key-value store");
+      assertThat(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join())
+          .asString(StandardCharsets.UTF_8)
+          .isEqualTo("0");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"99c6f1c", "5ac6dd71"})
+  void rendersAndComparesReleasedResults(String release) {
+    Path saved =
+        Path.of(System.getProperty("quorate.root"), "testing/integration/released", release);
+    Path html = directory.resolve("saved.html");
+
+    assertThat(run("report --output", html, saved)).as(output).isZero();
+    assertThat(output).containsPattern("history check +passed");
+    assertThat(run("report --output", html, saved, saved.resolve("results.json"))).isZero();
+    assertThat(html).content(StandardCharsets.UTF_8).contains("No contender got worse.");
+    // The warm-up, duration and S3 latency come from the baseline. Status 1 means a slower result.
+    assertThat(
+            run(
+                "compare --backends raft --replicas 1 --fault none --clients 4 --against",
+                saved,
+                "--report",
+                directory))
+        .as(output)
+        .isIn(0, 1);
+    assertThat(output).contains("got worse");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "[]", "{\"format\": 2}", "{\"format\": 2, \"table\": [{}]}"})
+  void rejectsInvalidResults(String content) throws IOException {
+    Path file = Files.writeString(directory.resolve("bad.json"), content);
+    assertThat(run("report", file)).isEqualTo(2);
+    assertThat(output).contains(file.toString()).doesNotContain("Exception");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--rtt far | --rtt must be zones, regions or a duration",
+        "--rtt 2s | --rtt must be 0 to 500 ms",
+        "--rtt 2ms --peers jraft | Remove --peers",
+        "--data-dir pom.xml | cannot create files in pom.xml",
+        "--config a.conf --rtt 2ms | --rtt cannot be combined with --config",
+        "--machine a.B | needs both --machine CLASS and --commands CLASS",
+        "--machine a.B --commands a.C | class a.B was not found",
+        "--machine a.B --commands a.C --jars no.jar | no.jar does not exist",
+        "--machine java.lang.Object --commands a.C | must implement",
+        "--callers idle | must be callback, blocking or direct"
+      })
+  void rejectsInvalidOptions(String options, String message) {
+    compare(2, options);
+    assertThat(output).contains(message);
+  }
+}
