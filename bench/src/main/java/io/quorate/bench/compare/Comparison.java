@@ -83,7 +83,8 @@ public final class Comparison {
     // The garbage of the previous history check would cause pauses longer than a failover.
     JvmControl.collectGarbage();
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
-    Trial trial = new Trial(contender, effective, groups.start(contender, effective), progress);
+    ContenderRun trial =
+        new ContenderRun(contender, effective, groups.start(contender, effective), progress);
     ShutdownGuard guard = new ShutdownGuard(trial::stop);
     try (guard) {
       trial.start();
@@ -93,7 +94,7 @@ public final class Comparison {
     }
   }
 
-  private void warmUp(Trial trial, String contender, boolean discarded)
+  private void warmUp(ContenderRun trial, String contender, boolean discarded)
       throws InterruptedException {
     boolean newProcesses = options.mode().layout() == RunMode.Layout.PROCESS;
     boolean slow = newProcesses || Contenders.PEERS.contains(contender);

@@ -82,7 +82,7 @@ final class ExternalGroup implements ContenderGroup {
     } catch (CompletionException e) {
       throw new ContenderFailure(
           ("a key-value read from group %s failed: %s. --config needs an available group that runs"
-               + " the key-value store of 'quorate serve'")
+                  + " the key-value store of 'quorate serve'")
               .formatted(config.group(), reason(e)),
           e);
     }

@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
  * one command in each. All replicas run in this process, and the groups share one port per member.
  *
  * <pre>
- * java -cp 'cli/target/quorate/lib/*' io.quorate.bench.idle.IdleGroups FOLDER raft 100 1 [KEY=VALUE …]
+ * java -cp 'cli/target/quorate/lib/*' io.quorate.bench.idle.IdleGroups DIRECTORY raft 100 1 [KEY=VALUE …]
  * </pre>
  *
  * <p>The arguments are an empty or missing data directory, the backend, the number of groups, the

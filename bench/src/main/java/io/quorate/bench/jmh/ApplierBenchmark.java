@@ -73,7 +73,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
     order = SessionTableBenchmark.shuffled(sessions);
     sequences = new long[sessions];
     for (int i = 0; i < ENTRIES; i++) {
-      frames[i] = Commands.frame(COMMANDS, 1);
+      frames[i] = BenchmarkCommands.frame(COMMANDS, 1);
     }
   }
 
@@ -108,7 +108,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
       for (int ordinal = 0; ordinal < COMMANDS; ordinal++) {
         turn = turn + 1 == sessions ? 0 : turn + 1;
         int at = order[turn];
-        Commands.renumber(frame, ordinal, at + 1, ++sequences[at]);
+        BenchmarkCommands.renumber(frame, ordinal, at + 1, ++sequences[at]);
       }
       Entry entry = Entry.seal(frame, EntryKind.COMMANDS, slot, 1, index, COMMANDS, time, parent);
       entries[i] = entry;
@@ -126,7 +126,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
     for (Entry entry : entries) {
       applier.apply(entry, answers);
     }
-    Check.that(applier.deduplicated() == 0, "commands were taken for repeated ones");
+    Check.that(applier.deduplicated() == 0, "new commands were treated as duplicates");
     return answers.indexes;
   }
 

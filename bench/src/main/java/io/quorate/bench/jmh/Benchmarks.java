@@ -43,7 +43,7 @@ public final class Benchmarks {
 
   static int run(String[] args, PrintStream out, PrintStream err) {
     try {
-      Selection selection = new Selection(args);
+      BenchmarkSelection selection = new BenchmarkSelection(args);
       CommandLineOptions given = selection.given();
       if (given.shouldHelp()) {
         given.showHelp();
@@ -86,7 +86,7 @@ public final class Benchmarks {
     }
   }
 
-  private static void measure(Selection selection, PrintStream log, PrintStream out)
+  private static void measure(BenchmarkSelection selection, PrintStream log, PrintStream out)
       throws RunnerException {
     Thread shutdownHook = new Thread(Benchmarks::stopForks, "bench-stop-forks");
     Runtime.getRuntime().addShutdownHook(shutdownHook);
@@ -119,7 +119,7 @@ public final class Benchmarks {
     }
   }
 
-  private static RunMonitor monitor(Selection selection, PrintStream log, String phase) {
+  private static RunMonitor monitor(BenchmarkSelection selection, PrintStream log, String phase) {
     return selection.isCompact()
         ? RunMonitor.compact(log, phase)
         : RunMonitor.full(log, selection.given().verbosity().orElse(VerboseMode.NORMAL));

@@ -45,8 +45,8 @@ final class CoreGroup {
 
   /** Starts three replicas and elects a leader. */
   CoreGroup(Backend backend) {
-    for (int self = 0; self < Backends.MEMBERS.size(); self++) {
-      cores.add(backend.core(Backends.seat(Backends.MEMBERS.get(self))));
+    for (int self = 0; self < BenchmarkBackends.MEMBERS.size(); self++) {
+      cores.add(backend.core(BenchmarkBackends.seat(BenchmarkBackends.MEMBERS.get(self))));
       wires.add(new Wire(self));
     }
     for (int self = 0; self < cores.size(); self++) {
@@ -80,7 +80,7 @@ final class CoreGroup {
   }
 
   List<NodeId> followers() {
-    List<NodeId> followers = new ArrayList<>(Backends.MEMBERS);
+    List<NodeId> followers = new ArrayList<>(BenchmarkBackends.MEMBERS);
     followers.remove(leader);
     return followers;
   }
@@ -126,8 +126,8 @@ final class CoreGroup {
     public void send(Outgoing message) {
       queue.add(
           new Delivery(
-              Backends.MEMBERS.indexOf(message.to()),
-              new Event.Received(Backends.MEMBERS.get(self), message.message())));
+              BenchmarkBackends.MEMBERS.indexOf(message.to()),
+              new Event.Received(BenchmarkBackends.MEMBERS.get(self), message.message())));
     }
 
     @Override

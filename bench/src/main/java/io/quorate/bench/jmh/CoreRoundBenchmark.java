@@ -37,7 +37,7 @@ public class CoreRoundBenchmark extends ComponentBenchmark {
   /** Elects a leader. */
   @Setup
   public void elect() {
-    Backend chosen = Backends.withoutLinger(backend);
+    Backend chosen = BenchmarkBackends.withoutLinger(backend);
     proposal = FixedProposal.of(batch);
     group = new CoreGroup(chosen);
   }

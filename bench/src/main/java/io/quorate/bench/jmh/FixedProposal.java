@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Proposal;
 record FixedProposal(byte[] frame, int count) implements Proposal {
   /** Returns a batch of {@code count} commands. */
   static FixedProposal of(int count) {
-    return new FixedProposal(Commands.frame(count, 1), count);
+    return new FixedProposal(BenchmarkCommands.frame(count, 1), count);
   }
 
   @Override

@@ -21,7 +21,7 @@ import java.util.Map;
  * loopback and fsync. A backend that needs an object store gets the embedded S3 server.
  */
 final class GrpcGroup implements RunningGroup {
-  /** Closes what was started, last first. */
+  /** Closes the started resources in reverse order. */
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
 
   private final Thread shutdownHook = new Thread(this::release, "bench-cleanup");
@@ -43,26 +43,29 @@ final class GrpcGroup implements RunningGroup {
   private ReplicatedLog start(String backend) throws IOException {
     Path directory = TempDirectories.create();
     cleanup.push(() -> TempDirectories.delete(directory));
-    Map<String, String> settings = Backends.settings(backend);
-    settings.put("quorate.group", Backends.GROUP.value());
+    Map<String, String> settings = BenchmarkBackends.settings(backend);
+    settings.put("quorate.group", BenchmarkBackends.GROUP.value());
     settings.put("quorate.backend", backend);
     settings.put("quorate.data-dir", directory.toString());
-    List<Integer> ports = FreePorts.of(Backends.MEMBERS.size());
+    List<Integer> ports = FreePorts.of(BenchmarkBackends.MEMBERS.size());
     for (int i = 0; i < ports.size(); i++) {
       settings.put(
-          "quorate.members." + Backends.MEMBERS.get(i).value(), "127.0.0.1:" + ports.get(i));
+          "quorate.members." + BenchmarkBackends.MEMBERS.get(i).value(),
+          "127.0.0.1:" + ports.get(i));
     }
-    if (Backends.named(backend).needs().objects()) {
+    if (BenchmarkBackends.named(backend).needs().objects()) {
       S3Endpoint server =
           S3Endpoint.start(
               S3Endpoint.Options.DEFAULT
                   .withFolder(directory.resolve("objects"))
-                  .withBucket(Backends.BUCKET));
+                  .withBucket(BenchmarkBackends.BUCKET));
       cleanup.push(server::close);
       settings.put("quorate.s3.endpoint", server.uri().toString());
     }
     List<QuorateConfig> configs =
-        Backends.MEMBERS.stream().map(node -> QuorateConfig.parse("", node, settings)).toList();
+        BenchmarkBackends.MEMBERS.stream()
+            .map(node -> QuorateConfig.parse("", node, settings))
+            .toList();
     for (QuorateConfig config : configs) {
       // close() would wait for a leadership transfer, which is useless when all nodes stop.
       cleanup.push(QuorateNode.start(config, new CountingMachine())::abort);

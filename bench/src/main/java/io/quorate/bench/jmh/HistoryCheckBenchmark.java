@@ -40,7 +40,7 @@ public class HistoryCheckBenchmark extends ComponentBenchmark {
   /** Generates the history. */
   @Setup
   public void make() {
-    history = LegalHistory.of(OPERATIONS, keys, clients, indexed);
+    history = HistoryGenerator.of(OPERATIONS, keys, clients, indexed);
   }
 
   /** Searches for a linearization. */
@@ -48,7 +48,7 @@ public class HistoryCheckBenchmark extends ComponentBenchmark {
   public Verdict check() {
     Verdict verdict = Linearizability.check(history, Models.keyValue());
     if (!verdict.passed()) {
-      throw new IllegalStateException("a legal history was not passed: " + verdict.text());
+      throw new IllegalStateException("a linearizable history was rejected: " + verdict.text());
     }
     return verdict;
   }

@@ -54,10 +54,10 @@ final class LocalGroup implements RunningGroup {
     ThreadHost host = new ThreadHost(clock);
     LocalNetwork network = new LocalNetwork(new PeerCodec(backend.codec()));
     MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
-    for (NodeId self : Backends.MEMBERS) {
+    for (NodeId self : BenchmarkBackends.MEMBERS) {
       ConsensusMetrics counts = new ConsensusMetrics();
       metrics.add(counts);
-      Seat seat = Backends.seat(self);
+      Seat seat = BenchmarkBackends.seat(self);
       replicas.put(
           self,
           Replica.start(
@@ -154,7 +154,7 @@ final class LocalGroup implements RunningGroup {
   private final class LocalGateways implements GatewayDirectory {
     @Override
     public List<NodeId> nodes() {
-      return Backends.MEMBERS;
+      return BenchmarkBackends.MEMBERS;
     }
 
     @Override

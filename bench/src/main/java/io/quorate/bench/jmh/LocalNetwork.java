@@ -62,7 +62,7 @@ final class LocalNetwork {
     try {
       return codec.decode(codec.encode(message));
     } catch (MalformedMessage e) {
-      throw new IllegalStateException("the codec does not read what it wrote: " + message, e);
+      throw new IllegalStateException("the codec cannot decode its own output: " + message, e);
     }
   }
 }

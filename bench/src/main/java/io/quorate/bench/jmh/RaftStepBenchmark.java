@@ -33,14 +33,14 @@ import org.openjdk.jmh.annotations.Setup;
 public class RaftStepBenchmark extends ComponentBenchmark {
   private static final long CHAIN_BYTES_MAX = 32L << 20;
   private static final int CHAIN_ENTRIES_MAX = 4096;
-  private static final NodeId LEADER = Backends.MEMBERS.get(0);
+  private static final NodeId LEADER = BenchmarkBackends.MEMBERS.get(0);
 
   /** Commands in the batch. */
   @Param({"1", "64", "1024"})
   public int batch = 1;
 
-  private final Backend raft = Backends.named("raft");
-  private final QuietEffects effects = new QuietEffects();
+  private final Backend raft = BenchmarkBackends.named("raft");
+  private final RecordingEffects effects = new RecordingEffects();
   private FixedProposal proposal = FixedProposal.of(1);
   private CoreGroup group = new CoreGroup(raft);
   private List<NodeId> followers = List.of();
@@ -56,8 +56,8 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     group = new CoreGroup(raft);
     followers = group.followers();
     now = group.now();
-    long entries = CHAIN_BYTES_MAX / ((long) batch * Commands.RECORD_BYTES);
-    chain = Commands.chain((int) Math.min(CHAIN_ENTRIES_MAX, entries), batch);
+    long entries = CHAIN_BYTES_MAX / ((long) batch * BenchmarkCommands.RECORD_BYTES);
+    chain = BenchmarkCommands.chain((int) Math.min(CHAIN_ENTRIES_MAX, entries), batch);
     nextEntry = chain.length;
   }
 
@@ -105,7 +105,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
   }
 
   private ReplicaCore newFollower() {
-    ReplicaCore core = raft.core(Backends.seat(Backends.MEMBERS.get(1)));
+    ReplicaCore core = raft.core(BenchmarkBackends.seat(BenchmarkBackends.MEMBERS.get(1)));
     core.restore(DurableState.empty(), now, effects);
     return core;
   }

@@ -2,8 +2,8 @@
 
 package io.quorate.bench.jmh;
 
-import io.quorate.bench.Columns;
 import io.quorate.bench.TempDirectories;
+import io.quorate.bench.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class ResultTable {
   static List<String> lines(List<String> backends, Collection<RunResult> results) {
     List<RunResult> shared =
         results.stream()
-            .filter(result -> Selection.isShared(result.getParams().getBenchmark()))
+            .filter(result -> BenchmarkSelection.isShared(result.getParams().getBenchmark()))
             .sorted(
                 Comparator.comparingInt(
                         (RunResult each) -> SharedBenchmark.VARIANTS.indexOf(variant(each)))
@@ -59,7 +59,7 @@ final class ResultTable {
                     Stream.of(label),
                     backends.stream().map(name -> scores.getOrDefault(name, "failed")))
                 .toList()));
-    List<String> lines = Columns.align(rows);
+    List<String> lines = TextTable.align(rows);
     lines.add("");
     lines.addAll(notes(backends, shared));
     return lines;
@@ -100,7 +100,7 @@ final class ResultTable {
     List<String> notes = new ArrayList<>();
     notes.add(
         "Mean ± JMH's 99.9% error. Three replicas and the default client in one JVM; "
-            + Commands.BYTES
+            + BenchmarkCommands.BYTES
             + "-byte commands.");
     List<String> variants = results.stream().map(ResultTable::variant).toList();
     if (variants.contains(SharedBenchmark.MEMORY)) {
@@ -119,8 +119,8 @@ final class ResultTable {
     if (backends.contains("s3")) {
       changed.put("quorate.s3.max-puts-per-second", "0 (no limit)");
     }
-    backends.forEach(name -> changed.putAll(Backends.overrides(name)));
-    changed.forEach((key, value) -> notes.add("Not at its default: " + key + " = " + value));
+    backends.forEach(name -> changed.putAll(BenchmarkBackends.overrides(name)));
+    changed.forEach((key, value) -> notes.add("Non-default setting: " + key + " = " + value));
     return notes;
   }
 

@@ -53,7 +53,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
 public class RuntimeBenchmark {
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
   @Param("raft")
@@ -63,11 +63,14 @@ public class RuntimeBenchmark {
   @Param({"1", "16", "256"})
   public int outstanding = 1;
 
-  /** Where callbacks run: on the thread that delivers the response, or on a virtual thread. */
+  /**
+   * Where callbacks run: on the thread that delivers the response, or on the client's default
+   * executor.
+   */
   @Param({"direct"})
   public String callbacks = "direct";
 
-  private final byte[] command = Commands.payload();
+  private final byte[] command = BenchmarkCommands.payload();
   private Semaphore permits = new Semaphore(0);
   private volatile @Nullable Throwable failure;
   private @Nullable LocalGroup group;
@@ -118,9 +121,9 @@ public class RuntimeBenchmark {
   /** Starts the group and waits until it has a leader and a session. */
   @Setup
   public void start() throws InterruptedException, ExecutionException, TimeoutException {
-    LocalGroup started = new LocalGroup(Backends.withoutLinger(backend), executor());
+    LocalGroup started = new LocalGroup(BenchmarkBackends.withoutLinger(backend), executor());
     group = started;
-    session = started.client().openSession().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    session = started.client().openSession().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     permits = new Semaphore(outstanding);
     failure = null;
   }
@@ -137,9 +140,9 @@ public class RuntimeBenchmark {
   /** Submits a command as soon as the in-flight limit allows. */
   @Benchmark
   public void submit(Counters counters) throws InterruptedException {
-    if (!permits.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!permits.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException(
-          "no answer for " + PATIENCE_SECONDS + " s" + running().describe());
+          "no response for " + TIMEOUT_SECONDS + " s" + running().describe());
     }
     Throwable failed = failure;
     if (failed != null) {
@@ -162,7 +165,7 @@ public class RuntimeBenchmark {
     return switch (callbacks) {
       case "direct" -> ClientOptions.DIRECT;
       case "virtual" -> ClientOptions.DEFAULT.callbacks();
-      default -> throw new IllegalArgumentException("callbacks are direct or virtual");
+      default -> throw new IllegalArgumentException("callbacks must be direct or virtual");
     };
   }
 

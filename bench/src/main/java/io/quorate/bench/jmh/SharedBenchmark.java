@@ -33,8 +33,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * The shared suite: the same three workloads for every backend, through the public client API with
  * its default settings. {@code docs/benchmarks.md} describes the method.
  *
- * <p>The annotations apply to forked runs, where each JVM starts cold. {@link Selection} has the
- * shorter times of the default run.
+ * <p>The annotations apply to forked runs, where each JVM starts cold. {@link BenchmarkSelection}
+ * has the shorter times of the default run.
  */
 @State(Scope.Benchmark)
 @Fork(1)
@@ -55,7 +55,7 @@ public class SharedBenchmark {
   @Param({MEMORY, GRPC})
   public String variant = MEMORY;
 
-  private final byte[] command = Commands.payload();
+  private final byte[] command = BenchmarkCommands.payload();
   private final byte[] query = new byte[1];
   private @Nullable RunningGroup group;
   private @Nullable Session session;
@@ -113,7 +113,8 @@ public class SharedBenchmark {
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     RunningGroup started =
         switch (variant) {
-          case MEMORY -> new LocalGroup(Backends.named(backend), ClientOptions.DEFAULT.callbacks());
+          case MEMORY ->
+              new LocalGroup(BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks());
           case GRPC -> new GrpcGroup(backend);
           default -> throw new IllegalArgumentException("variant must be one of " + VARIANTS);
         };

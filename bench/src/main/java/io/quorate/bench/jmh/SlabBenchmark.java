@@ -35,7 +35,7 @@ public class SlabBenchmark extends ComponentBenchmark {
   @Param({"1", "64", "1024"})
   public int batch = 1;
 
-  private final byte[] payload = Commands.payload();
+  private final byte[] payload = BenchmarkCommands.payload();
   private final Batcher batcher = new Batcher(1 << 20, 4096);
   private final Slab.Cursor cursor = new Slab.Cursor();
   private Entry[] entries = {};
@@ -43,7 +43,7 @@ public class SlabBenchmark extends ComponentBenchmark {
   /** Builds the entries for the read benchmarks. */
   @Setup
   public void seal() {
-    entries = Commands.chain(COMMANDS / batch, batch);
+    entries = BenchmarkCommands.chain(COMMANDS / batch, batch);
   }
 
   /** Collects commands into batches. */

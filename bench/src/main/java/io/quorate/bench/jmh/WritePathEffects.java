@@ -66,6 +66,6 @@ abstract class WritePathEffects implements Effects {
   public void trace(Trace trace) {}
 
   static IllegalStateException unexpected(String what) {
-    return new IllegalStateException("no benchmark asks for this: " + what);
+    return new IllegalStateException("unexpected protocol output: " + what);
   }
 }

@@ -3,7 +3,7 @@
 package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.bench.Columns;
+import io.quorate.bench.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -147,7 +147,7 @@ final class ResultsTable {
     List<List<String>> rows = new ArrayList<>();
     lines.forEach(
         line -> rows.add(Stream.concat(Stream.of(line.title), line.cells.stream()).toList()));
-    List<String> table = Columns.align(rows);
+    List<String> table = TextTable.align(rows);
     table.add(1, "-".repeat(table.getFirst().length()));
     return String.join("\n", table) + "\n";
   }

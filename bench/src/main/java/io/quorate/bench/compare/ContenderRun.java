@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run on one group: warm-up, measurement with a fault halfway through, and the history check.
  */
-final class Trial {
+final class ContenderRun {
   private static final int RECOVERY_SECONDS_MAX = 30;
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -28,7 +28,7 @@ final class Trial {
   private final Comparison.Progress progress;
   private volatile @Nullable Workload workload;
 
-  Trial(
+  ContenderRun(
       String contender,
       CompareOptions options,
       ContenderGroup group,

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Lays out tables of results for a terminal. */
-public final class Columns {
-  private Columns() {}
+public final class TextTable {
+  private TextTable() {}
 
   /** Returns lines of equal length, with the first column aligned left and the others right. */
   public static List<String> align(List<List<String>> rows) {

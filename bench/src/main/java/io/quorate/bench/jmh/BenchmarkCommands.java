@@ -10,7 +10,7 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 
 /** Builds the benchmarks' 256-byte session commands. Each acknowledges all earlier ones. */
-final class Commands {
+final class BenchmarkCommands {
   /** Bytes of one command. */
   static final int BYTES = 256;
 
@@ -21,7 +21,7 @@ final class Commands {
   private static final int SEQUENCE_AT = 16;
   private static final int ACKNOWLEDGED_AT = 24;
 
-  private Commands() {}
+  private BenchmarkCommands() {}
 
   /** Returns the payload of a command. */
   static byte[] payload() {

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** The group and the backend settings that all benchmarks use. */
-final class Backends {
+final class BenchmarkBackends {
   static final GroupId GROUP = GroupId.of("bench");
   static final List<NodeId> MEMBERS = List.of(NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"));
   static final String BUCKET = "bench";
@@ -29,7 +29,7 @@ final class Backends {
           "quorate.s3.endpoint", "http://127.0.0.1:1", // GrpcGroup sets the real port.
           "quorate.s3.credentials", "none");
 
-  private Backends() {}
+  private BenchmarkBackends() {}
 
   /** Creates a backend with the settings of the shared suite. */
   static Backend named(String name) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Generates linearizable histories of closed-loop clients. Each operation takes effect on a single
  * copy of the state, at a random time between its invocation and completion.
  */
-final class LegalHistory {
+final class HistoryGenerator {
   private static final long STEP_NANOS = 1000;
 
   private record Running(int id, int client, Call call) {}
@@ -34,7 +34,7 @@ final class LegalHistory {
   private long nowNanos;
   private long index;
 
-  private LegalHistory(int keys, int clients, boolean indexed) {
+  private HistoryGenerator(int keys, int clients, boolean indexed) {
     this.keys = keys;
     this.indexed = indexed;
     for (int client = 0; client < clients; client++) {
@@ -48,7 +48,7 @@ final class LegalHistory {
    * @param indexed whether responses carry the command's index, as they do in a real group
    */
   static History of(int operations, int keys, int clients, boolean indexed) {
-    LegalHistory made = new LegalHistory(keys, clients, indexed);
+    HistoryGenerator made = new HistoryGenerator(keys, clients, indexed);
     while (made.history.size() < operations || !made.isQuiet()) {
       made.step(operations);
     }

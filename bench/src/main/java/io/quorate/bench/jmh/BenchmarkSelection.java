@@ -28,7 +28,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * has 24 benchmarks and three minutes, so by default it runs in this JVM. All of its benchmarks are
  * warmed up before the first one is measured, so that no backend runs on colder code than another.
  */
-final class Selection {
+final class BenchmarkSelection {
   private static final String ALL = "--all";
   private static final String SHARED = SharedBenchmark.class.getName() + ".";
 
@@ -41,7 +41,7 @@ final class Selection {
    *
    * @throws CommandLineOptionException if an option is wrong or no benchmark matches
    */
-  Selection(String[] args) throws CommandLineOptionException {
+  BenchmarkSelection(String[] args) throws CommandLineOptionException {
     List<String> jmhArgs = new ArrayList<>(List.of(args));
     boolean all = jmhArgs.removeIf(ALL::equals);
     if (!new CommandLineOptions(jmhArgs.toArray(String[]::new))
@@ -79,7 +79,7 @@ final class Selection {
     if (selected.stream()
         .anyMatch(entry -> entry.getParams().orElse(Map.of()).containsKey("backend"))) {
       // Rejects unknown names and wrong settings before anything runs.
-      backends().forEach(Backends::named);
+      backends().forEach(BenchmarkBackends::named);
     }
   }
 
