@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 
 /** Orders contenders by one metric, and determines which of them are tied. */
 final class Ranking {
+  /** The factor by which a contender that was still warming up is assumed to be able to improve. */
+  private static final int WARM_UP_GAIN_MAX = 10;
+
   private final Metric metric;
   private final List<JsonNode> rows;
 
@@ -49,11 +52,17 @@ final class Ranking {
     return leaders.size() == rows.size() ? List.of() : leaders;
   }
 
-  /** A contender that was still warming up never loses, because it might have caught up. */
-  private boolean beats(JsonNode better, JsonNode worse) {
-    return metric.exact()
-        ? estimate(better).mean() != estimate(worse).mean()
-        : !RunWarnings.isCold(worse) && !estimate(better).overlaps(estimate(worse));
+  private boolean beats(JsonNode betterRow, JsonNode worseRow) {
+    Estimate better = estimate(betterRow);
+    Estimate worse = estimate(worseRow);
+    if (metric.exact()) {
+      return better.mean() != worse.mean();
+    }
+    boolean mayCatchUp =
+        RunWarnings.isCold(worseRow)
+            && Math.max(better.mean(), worse.mean())
+                <= WARM_UP_GAIN_MAX * Math.min(better.mean(), worse.mean());
+    return !mayCatchUp && !better.overlaps(worse);
   }
 
   private Estimate estimate(JsonNode row) {

@@ -228,6 +228,7 @@ final class ContendersTest {
     try {
       replica.awaitStart();
       assertThat(replica.clientStats()).isNotEmpty();
+      assertThat(replica.compileMillis()).isPositive();
     } finally {
       replica.abort().join();
     }

@@ -63,12 +63,14 @@ final class RankingTest {
   }
 
   @Test
-  void coldContenderDoesNotLose() {
+  void coldContenderLosesOnlyByAnOrderOfMagnitude() {
     runs.addAll(
         Collections.nCopies(4, SampleRuns.faulty("raft", SampleRuns.growing(40, 1_000, 50))));
     add("vsr", 50_000, 50_000, 50_000, 50_000);
     assertThat(text())
         .contains("raft: still warming up", "For throughput, there is no clear winner.");
+    add("paxos", 400_000, 400_000, 400_000, 400_000);
+    assertThat(text()).contains("For throughput, choose paxos.");
   }
 
   @Test

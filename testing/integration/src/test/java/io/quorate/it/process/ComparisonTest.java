@@ -35,6 +35,9 @@ class ComparisonTest {
             report,
             "--backends",
             "raft,vsr,s3",
+            // With latency, PUTs in flight would distort the number of PUTs per batch.
+            "--s3-latency",
+            "none",
             "--reads",
             "20%",
             // Limit the rate, because other tests share the CPUs.
