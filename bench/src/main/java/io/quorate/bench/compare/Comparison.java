@@ -83,24 +83,26 @@ public final class Comparison {
     // The garbage of the previous history check would cause pauses longer than a failover.
     JvmControl.collectGarbage();
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
-    ContenderRun trial =
+    ContenderRun run =
         new ContenderRun(contender, effective, groups.start(contender, effective), progress);
-    ShutdownGuard guard = new ShutdownGuard(trial::stop);
+    ShutdownGuard guard = new ShutdownGuard(run::stop);
     try (guard) {
-      trial.start();
-      warmUp(trial, contender, discarded);
-      return trial.measure(
+      run.start();
+      warmUp(run, contender, discarded);
+      return run.measure(
           discarded ? DISCARDED_DURATION : options.duration(), !cold.contains(contender));
     }
   }
 
-  private void warmUp(ContenderRun trial, String contender, boolean discarded)
+  private void warmUp(ContenderRun run, String contender, boolean discarded)
       throws InterruptedException {
     boolean newProcesses = options.mode().layout() == RunMode.Layout.PROCESS;
     boolean slow = newProcesses || Contenders.PEERS.contains(contender);
-    if (!options.autoWarmup() || !(discarded || newProcesses)) {
-      trial.warmUp(options.warmup());
-    } else if (trial.warmUpUntilSteady(slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX)) {
+    if (!options.autoWarmup()) {
+      run.warmUp(options.warmup());
+    } else if (!discarded && !newProcesses) {
+      run.settle(options.warmup());
+    } else if (run.warmUpUntilSteady(slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX)) {
       cold.remove(contender);
     } else {
       cold.add(contender);

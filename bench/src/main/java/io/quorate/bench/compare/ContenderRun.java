@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContenderRun {
   private static final int RECOVERY_SECONDS_MAX = 30;
+  private static final int SETTLE_PERIODS_MAX = 3;
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /** Duration of a temporary fault, unless the run ends sooner. */
@@ -47,11 +48,25 @@ final class ContenderRun {
   }
 
   private Workload workload() {
-    return Objects.requireNonNull(workload, "the trial has not started");
+    return Objects.requireNonNull(workload, "the run has not started");
   }
 
   void warmUp(Duration duration) throws InterruptedException {
     load("warming up", duration, Duration.ZERO);
+  }
+
+  /**
+   * Warms up a new group in a warm JVM. Starting a group deoptimizes some code, so the warm-up is
+   * repeated while the JIT compiler is busy.
+   */
+  void settle(Duration period) throws InterruptedException {
+    for (int i = 0; i < SETTLE_PERIODS_MAX; i++) {
+      long before = group.compileMillis();
+      warmUp(period);
+      if (SteadyStateDetector.isCompilerIdle(group.compileMillis() - before, period)) {
+        return;
+      }
+    }
   }
 
   /** Runs the load until it is steady. Returns false if the time limit is reached first. */

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,7 +34,11 @@ final class SteadyStateDetector {
     Sample end = samples.get(last);
     return end.calls > middle.calls
         && end.calls - middle.calls <= GROWTH_MAX * (middle.calls - start.calls)
-        && end.compileMillis - middle.compileMillis
-            <= COMPILE_MILLIS_PER_SECOND_MAX * WINDOW_SECONDS;
+        && isCompilerIdle(
+            end.compileMillis - middle.compileMillis, Duration.ofSeconds(WINDOW_SECONDS));
+  }
+
+  static boolean isCompilerIdle(long compileMillis, Duration period) {
+    return compileMillis * 1000 <= COMPILE_MILLIS_PER_SECOND_MAX * period.toMillis();
   }
 }
